@@ -1,13 +1,13 @@
 # The topology `deploy` in containers, with real-world latencies between its regions. Printed by `kvorum compose`.
-# Needs Docker Compose v2. See docs/guides/containers.md.
+# Needs Docker Compose 2.20 or newer. See docs/guides/containers.md.
 #
 #   docker compose up -d --build --wait
 #   docker compose run --rm scenario replication-lag       measures from inside, report in ./reports
 #   docker compose down -v                                 stops, and removes the data
 #   docker compose up -d --build --wait single             one region, one datacenter, no WAN
 #
-# Each datacenter's name is its hostname, with ports 7400 (gRPC) and 8400 (HTTP). On this machine's loopback they are
-# 741N and 841N in the first region, 742N and 842N in the second, and so on; N counts a region's datacenters from 0.
+# Each datacenter's name is its hostname, with ports 7400 (gRPC) and 8400 (HTTP). On this machine's loopback they count up
+# from 7410 and 8410 in the first region, from 7420 and 8420 in the second, and so on.
 name: kvorum
 
 x-container: &container
@@ -111,9 +111,9 @@ services:
     <<: *datacenter
     profiles: [scenario]
     entrypoint: [node, /app/deploy/compose/scenario.mjs]
-    # Starts as root only to switch to the user who owns ./reports, and has no other capability.
+    # Starts as root only to give a new ./reports to the owner of this directory, and to switch to that user.
     user: root
-    cap_add: [SETUID, SETGID]
+    cap_add: [CHOWN, SETUID, SETGID]
     healthcheck: { disable: true }
     environment:
       KVORUM_CLUSTER_SIDE: inside
@@ -121,7 +121,7 @@ services:
       KVORUM_ACCESS_TOKEN: ${KVORUM_ACCESS_TOKEN:-development-only}
     working_dir: /work
     networks: [wan]
-    volumes: ["./reports:/work/reports"]
+    volumes: ["./reports:/work/reports", ".:/project:ro"]
 
   # `docker compose up -d archive`: continuous backup, to its volume or to KVORUM_ARCHIVE (docs/operations/backup.md).
   archive:
@@ -146,8 +146,8 @@ services:
     volumes: ["archive:/data"]
 
 # A region's datacenters share a network, and all datacenters share `wan`. Docker resolves names in the order of the
-# network names: as long as `wan` sorts last, siblings communicate inside their region, and keep doing so when `docker
-# network disconnect kvorum_wan` partitions it.
+# network names: as long as `wan` sorts last, siblings communicate inside their region, and keep doing so when `kvorum
+# fault disconnect` partitions it. A service of yours is in a region if it joins that region's network, and not `wan`.
 networks:
   us-east4:
   europe-west3:

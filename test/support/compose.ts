@@ -2,13 +2,19 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
-import { readComposeCluster } from "@kvorum/cluster";
+import { type DatacenterRecord, readComposeCluster } from "@kvorum/cluster";
 import { type Kv, openKv } from "@kvorum/sdk";
 import { KVORUM } from "./kvorum.ts";
 
 export const ROOT = join(import.meta.dirname, "..", "..");
 
-const { datacenters } = readComposeCluster(ROOT);
+let found: readonly DatacenterRecord[] | undefined;
+
+/** On first use: until the test has replaced them, the project's containers may be those of another clone. */
+function datacenters(): readonly DatacenterRecord[] {
+  found ??= readComposeCluster(ROOT).datacenters;
+  return found;
+}
 
 /** What a command printed; throws with all of it when it fails. */
 export async function run(
@@ -42,13 +48,13 @@ export async function kvorum<T>(...words: readonly string[]): Promise<T> {
 
 /** A client in a region that may use every datacenter. */
 export function clientIn(region: string, timeoutMs = 10_000): Promise<Kv> {
-  const addresses = datacenters.map(({ datacenter, host, grpcPort }) => `${datacenter}=${host}:${grpcPort}`);
+  const addresses = datacenters().map(({ datacenter, host, grpcPort }) => `${datacenter}=${host}:${grpcPort}`);
   return openKv(addresses, { region, timeoutMs });
 }
 
 /** What a Deno program of that region opens. */
 export function kvConnectIn(region: string): { readonly url: string; readonly accessToken: string } {
-  const nearest = datacenters.find((one) => one.region === region);
+  const nearest = datacenters().find((one) => one.region === region);
   return {
     url: `http://${nearest?.host}:${nearest?.httpPort}/${region}`,
     accessToken: process.env.KVORUM_ACCESS_TOKEN ?? "development-only",

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { composeFileOf, readComposeCluster } from "@kvorum/cluster";
 import { topologyFrom } from "@kvorum/wan";
-import { expect, onTestFinished, test } from "vitest";
+import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { parse } from "yaml";
 import { REPOSITORY_DIRECTORY } from "./source-files.ts";
 
@@ -17,16 +17,24 @@ const WIDE = topologyFrom({
   links: [{ a: "office", b: "zurich", rttMs: 30 }],
 });
 
+// Without Docker, so that the containers of this machine do not matter.
+beforeEach(() => {
+  vi.stubEnv("PATH", "");
+  return () => vi.unstubAllEnvs();
+});
+
 test.for(["deploy", "local", "us-east-1,eu-west-1,ap-south-1,sa-east-1", "eastus,westus2,westeurope", "wide.yaml"])(
   "compose: the file of %s protects every datacenter, and --cluster compose reads it",
   (named) => {
     const directory = mkdtempSync(join(tmpdir(), "kvorum-compose-file-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const topology = named === "wide.yaml" ? WIDE : topologyFrom(named);
-    const text = composeFileOf(topology, { named, buildContext: "./node_modules/kvorum" });
+    const text = composeFileOf(topology, { named, buildContext: "./node_modules/kvorum", portOffset: 0 });
     writeFileSync(join(directory, "compose.yaml"), "services: { app: { image: app } }");
     writeFileSync(join(directory, "kvorum.yaml"), text);
-    const { name, services } = parse(text, { merge: true, maxAliasCount: -1 });
+    const { name, services, volumes } = parse(text, { merge: true, maxAliasCount: -1 });
+    expect(name).toBeUndefined();
+    vi.stubEnv("COMPOSE_PROJECT_NAME", "shop");
     const record = readComposeCluster(join(directory, "below"));
     expect(record.topology).toEqual(topology);
     for (const { datacenter, region, grpcPort, httpPort } of record.datacenters) {
@@ -39,13 +47,19 @@ test.for(["deploy", "local", "us-east-1,eu-west-1,ap-south-1,sa-east-1", "eastus
           KVORUM_DATACENTER: datacenter,
           KVORUM_TOPOLOGY: services.scenario.environment.KVORUM_COMPOSE_TOPOLOGY,
         },
-        volumes: [{ type: "volume", source: datacenter, target: "/data" }],
+        volumes: [
+          {
+            type: "volume",
+            source: Object.keys(volumes).find((it) => it.startsWith(`${datacenter}-`)),
+            target: "/data",
+          },
+        ],
         ports: [`127.0.0.1:${grpcPort}:7400`, `127.0.0.1:${httpPort}:8400`],
       });
       expect(profiles).toBeUndefined();
       // Siblings communicate inside their region only if its network sorts first.
-      expect(networks.sort().map((it: string) => `${name}_${it}`)).toEqual([
-        `${name}_${region}`,
+      expect(networks.sort().map((it: string) => `shop_${it}`)).toEqual([
+        `shop_${region}`,
         record.site.project.wanNetwork,
       ]);
     }
@@ -53,6 +67,23 @@ test.for(["deploy", "local", "us-east-1,eu-west-1,ap-south-1,sa-east-1", "eastus
     expect(new Set(ports).size).toBe(ports.length);
   },
 );
+
+test("compose: a cluster with other members gets other volumes, and an offset moves every port", () => {
+  const print = (named: string, portOffset: number) =>
+    parse(composeFileOf(topologyFrom(named), { named, buildContext: "./node_modules/kvorum", portOffset }), {
+      maxAliasCount: -1,
+    });
+  const portsOf = ({ services }: { services: Record<string, { ports?: string[] }> }) =>
+    Object.values(services).flatMap(({ ports = [] }) => ports.map((mapping) => Number(mapping.split(":")[1])));
+  const [two, moved, three] = [
+    print("eastus,westus2", 0),
+    print("eastus,westus2", 100),
+    print("eastus,westus2,westeurope", 0),
+  ];
+  expect(Object.keys(two.volumes).filter((name) => name in three.volumes)).toEqual(["single"]);
+  expect(moved.volumes).toEqual(two.volumes);
+  expect(portsOf(moved)).toEqual(portsOf(two).map((port) => port + 100));
+});
 
 test("compose: the repository's cluster keeps its released name and ports", () => {
   const { datacenters, site } = readComposeCluster(REPOSITORY_DIRECTORY);

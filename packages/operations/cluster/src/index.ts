@@ -90,7 +90,7 @@ export {
 } from "./live/cluster-record.ts";
 export { describeRecord, readClusterStatus } from "./live/cluster-status.ts";
 export { COMPOSE_CLUSTER, findComposeLeftover, readComposeCluster } from "./live/containers/compose-cluster.ts";
-export { composeFileOf } from "./live/containers/compose-file.ts";
+export { COMPOSE_FILE_NAME, composeFileOf, PORT_OFFSET_MAX } from "./live/containers/compose-file.ts";
 export { attachmentsOf, ComposeSite, EMPTY_DATA } from "./live/containers/compose-site.ts";
 export { addDatacenter, removeDatacenter } from "./live/datacenter-commands.ts";
 export { LiveOperator } from "./live/failover/live-operator.ts";

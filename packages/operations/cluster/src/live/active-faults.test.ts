@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, utimesSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { findSavedFaults } from "./active-faults.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
 import { readComposeCluster } from "./containers/compose-cluster.ts";
@@ -18,6 +18,9 @@ function createDirectory(): string {
 
 test("findSavedFaults: a later cluster in the same directory does not inherit faults", async () => {
   const directory = createDirectory();
+  // This side needs no Docker.
+  vi.stubEnv("KVORUM_CLUSTER_SIDE", "inside");
+  onTestFinished(() => void vi.unstubAllEnvs());
   const recordOf = (instance: string | null): ClusterRecord => ({
     ...readComposeCluster(import.meta.dirname),
     directory,

@@ -20,7 +20,7 @@ afterEach(() => {
 function stubDocker(containers: string | null): void {
   const answer = containers === null ? "exit 1" : `[ "$1" = version ] && echo 27 || printf '%s' '${containers}'`;
   const file = join(root, "docker");
-  writeFileSync(file, `#!/bin/sh\n${answer}\n`);
+  writeFileSync(file, `#!/bin/sh\n[ "$1" != compose ] || exit 1\n${answer}\n`);
   chmodSync(file, 0o755);
   vi.stubEnv("PATH", `${root}${delimiter}${process.env.PATH}`);
 }

@@ -1,65 +1,55 @@
-// The cluster of a Compose file that `kvorum compose` printed. Its start writes no record, so the file says where the datacenters are.
-import { existsSync, readdirSync, statSync } from "node:fs";
+// The cluster of a Compose file that `kvorum compose` printed. Its start writes no record, so Compose says where the datacenters are.
+import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, join, resolve } from "node:path";
-import { KvorumError } from "@kvorum/base";
-import { KVORUM_DIRECTORY, readTextFile } from "@kvorum/runtime/files";
-import { parseTopology, parseYamlFile, schemaProblems, type Topology, topologyFrom } from "@kvorum/wan";
-import { z } from "zod";
+import { join } from "node:path";
+import { mustExist } from "@kvorum/base";
+import { datacentersOf, parseTopology, type Topology, topologyFrom } from "@kvorum/wan";
 import { TOPOLOGY_DEFAULT } from "../../topology/load-topology.ts";
-import type { ClusterRecord, DatacenterRecord } from "../cluster-record.ts";
-import { directoriesUpwards } from "../processes/started-clusters.ts";
-import { canReachEngine, hasContainers } from "./compose-containers.ts";
+import type { ClusterRecord } from "../cluster-record.ts";
+import { type Address, findAddresses } from "./compose-addresses.ts";
+import { hasContainers } from "./compose-containers.ts";
 import { CONTAINER_PORTS, wanNetworkOf } from "./compose-file.ts";
+import { findComposeModel } from "./compose-model.ts";
 import { ComposeSite } from "./compose-site.ts";
+import { hasEngine } from "./docker.ts";
 
 /** Its name for `--cluster`. */
 export const COMPOSE_CLUSTER = "compose";
 /** The default token of docker-compose.yml. */
 const ACCESS_TOKEN_DEFAULT = "development-only";
 
-/** In the order in which Compose looks for them. */
-const DEFAULT_FILES: readonly string[] = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
-/** Tells kvorum's Compose file from the application's own. */
-const OWN_FILE = /^x-environment: &environment\s+KVORUM_CLUSTER: compose\s/m;
-
-const fileSchema = z.object({
-  name: z.string(),
-  "x-environment": z.object({ KVORUM_TOPOLOGY: z.string() }),
-  services: z.record(z.string(), z.object({ ports: z.array(z.unknown()).default([]) })),
-});
-
 interface ComposeLayout {
   readonly project: string;
+  readonly command: string;
+  readonly accessToken: string | undefined;
   readonly topology: Topology;
-  readonly addressOf: (datacenter: string) => Pick<DatacenterRecord, "host" | "grpcPort" | "httpPort">;
+  readonly addressOf: (datacenter: string) => Address;
 }
 
 /**
  * With the addresses for this side: the service `scenario` sets KVORUM_CLUSTER_SIDE to `inside`.
- * @throws KvorumError invalid_argument, invalid_config — there are several such files, or the file lacks a datacenter's ports
+ * @throws what findComposeModel and findAddresses throw
  */
 export function readComposeCluster(startDirectory: string): ClusterRecord & { readonly site: ComposeSite } {
   const side = process.env.KVORUM_CLUSTER_SIDE === "inside" ? "inside" : "outside";
-  const { project, topology, addressOf } =
-    side === "inside" ? layoutInside() : readLayout(findComposeFile(startDirectory));
+  const { project, command, accessToken, topology, addressOf } =
+    side === "inside" ? layoutInside() : layoutOutside(startDirectory);
   return {
     id: COMPOSE_CLUSTER,
-    // Holds only the active faults; the data is in the containers.
-    directory: join(tmpdir(), `kvorum-compose-${project}`),
+    directory: faultsDirectoryOf(project),
     keepsData: true,
     startedAtMs: 0,
     launcherPid: null,
     configuration: null,
     settings: {},
     regionPorts: {},
-    accessToken: process.env.KVORUM_ACCESS_TOKEN ?? ACCESS_TOKEN_DEFAULT,
+    accessToken: accessToken ?? ACCESS_TOKEN_DEFAULT,
     seed: 1,
     topology,
     datacenters: topology.regions.flatMap(({ region, datacenters }) =>
       datacenters.map((datacenter) => ({ datacenter, region, ...addressOf(datacenter) })),
     ),
-    site: new ComposeSite({ project, wanNetwork: `${project}_${wanNetworkOf(topology)}`, side }),
+    site: new ComposeSite({ project, wanNetwork: `${project}_${wanNetworkOf(topology)}`, side }, command),
   };
 }
 
@@ -68,82 +58,27 @@ export function readComposeCluster(startDirectory: string): ClusterRecord & { re
  * @returns their directory, if the project has no containers, not even stopped ones; null also if the engine is unreachable.
  */
 export async function findComposeLeftover(startDirectory: string): Promise<string | null> {
-  const { directory, site } = readComposeCluster(startDirectory);
-  if (!existsSync(directory) || !(await canReachEngine(site.project))) {
-    return null;
-  }
-  return (await hasContainers(site.project)) ? null : directory;
+  const { project } = findComposeModel(startDirectory);
+  const directory = faultsDirectoryOf(project);
+  return existsSync(directory) && (await hasEngine()) && !(await hasContainers({ project })) ? directory : null;
 }
 
-/** The file of COMPOSE_FILE, else the nearest one in this directory or a parent, else kvorum's own. */
-function findComposeFile(startDirectory: string): string {
-  const named = process.env.COMPOSE_FILE?.split(delimiter)
-    .map((path) => resolve(startDirectory, path))
-    .find(isOwnFile);
-  if (named !== undefined) {
-    return named;
-  }
-  for (const directory of directoriesUpwards(startDirectory)) {
-    const names = listYamlFiles(directory).filter((name) => isOwnFile(join(directory, name)));
-    const usual = DEFAULT_FILES.find((name) => names.includes(name));
-    if (usual === undefined && names.length > 1) {
-      throw new KvorumError(
-        "invalid_argument",
-        `${directory} has several Compose files of kvorum: ${names.join(", ")}`,
-        {
-          remedy: "set COMPOSE_FILE to the one that runs",
-        },
-      );
-    }
-    const name = usual ?? names[0];
-    if (name !== undefined) {
-      return join(directory, name);
-    }
-  }
-  return join(KVORUM_DIRECTORY, "docker-compose.yml");
+/** One per user, since a user cannot write to the directory that another has created. */
+function faultsDirectoryOf(project: string): string {
+  return join(tmpdir(), `kvorum-compose-${project}-${process.getuid?.() ?? 0}`);
 }
 
-function listYamlFiles(directory: string): readonly string[] {
-  try {
-    return readdirSync(directory).filter((name) => /\.ya?ml$/.test(name));
-  } catch {
-    return []; // a parent directory need not be readable
-  }
-}
-
-function isOwnFile(path: string): boolean {
-  try {
-    return statSync(path).isFile() && OWN_FILE.test(readTextFile(path, path));
-  } catch {
-    return false; // Compose could not have read it either
-  }
-}
-
-function readLayout(path: string): ComposeLayout {
-  const file = parseYamlFile(readTextFile(path, path), path);
-  const parsed = fileSchema.safeParse(file.value);
-  if (!parsed.success) {
-    throw file.errorOf(schemaProblems(parsed.error.issues, file.value));
-  }
-  const { name, services, "x-environment": environment } = parsed.data;
-  const publishedPort = (datacenter: string, port: number): number => {
-    const mapping = services[datacenter]?.ports.map(String).find((it) => it.endsWith(`:${port}`));
-    const published = Number(mapping?.split(":").at(-2));
-    if (!(published > 0)) {
-      throw new KvorumError("invalid_config", `${path} does not publish port ${port} of ${datacenter}`, {
-        remedy: `write it as "127.0.0.1:PORT:${port}", or print the file again with kvorum compose`,
-      });
-    }
-    return published;
-  };
+function layoutOutside(startDirectory: string): ComposeLayout {
+  const model = findComposeModel(startDirectory);
+  const { project, command, environment } = model;
+  const topology = topologyOf(environment.KVORUM_TOPOLOGY);
+  const addresses = findAddresses(model, datacentersOf(topology), startDirectory);
   return {
-    project: process.env.COMPOSE_PROJECT_NAME || name,
-    topology: topologyOf(environment.KVORUM_TOPOLOGY),
-    addressOf: (datacenter) => ({
-      host: "127.0.0.1",
-      grpcPort: publishedPort(datacenter, CONTAINER_PORTS.grpcPort),
-      httpPort: publishedPort(datacenter, CONTAINER_PORTS.httpPort),
-    }),
+    project,
+    command,
+    accessToken: environment.KVORUM_ACCESS_TOKEN,
+    topology,
+    addressOf: (datacenter) => mustExist(addresses.get(datacenter), `the address of ${datacenter}`),
   };
 }
 
@@ -151,11 +86,13 @@ function readLayout(path: string): ComposeLayout {
 function layoutInside(): ComposeLayout {
   return {
     project: "kvorum",
-    topology: topologyOf(process.env.KVORUM_COMPOSE_TOPOLOGY ?? TOPOLOGY_DEFAULT),
+    command: "docker compose",
+    accessToken: process.env.KVORUM_ACCESS_TOKEN,
+    topology: topologyOf(process.env.KVORUM_COMPOSE_TOPOLOGY),
     addressOf: (host) => ({ host, ...CONTAINER_PORTS }),
   };
 }
 
-function topologyOf(text: string): Topology {
+function topologyOf(text: string = TOPOLOGY_DEFAULT): Topology {
   return text.startsWith("{") ? parseTopology(text, { fileName: "KVORUM_TOPOLOGY" }) : topologyFrom(text);
 }

@@ -34,13 +34,13 @@ export async function findContainers(
   return datacenters.map((datacenter) => nodes.get(ids.get(datacenter) ?? "") ?? GONE);
 }
 
-/** Whether containers can be inspected and controlled from here. */
-export async function canReachEngine({ side }: ComposeProject): Promise<boolean> {
-  return side === "outside" && (await hasEngine());
+/** Whether containers can be inspected and controlled from here. Without Compose, the project may be unknown. */
+export async function canReachEngine({ side, project }: ComposeProject): Promise<boolean> {
+  return side === "outside" && project !== "" && (await hasEngine());
 }
 
 /** Whether the project has any container, running or not. @throws KvorumError unreachable — no engine answers */
-export async function hasContainers(compose: ComposeProject): Promise<boolean> {
+export async function hasContainers(compose: Pick<ComposeProject, "project">): Promise<boolean> {
   return (await containerIds(compose)).size > 0;
 }
 
@@ -69,7 +69,7 @@ export async function mustFindContainerId(compose: ComposeProject, datacenter: D
   if (id === undefined) {
     throw new KvorumError(
       "unreachable",
-      `no container of ${datacenter} can be reached from here; start the cluster with: docker compose up -d --wait`,
+      `no container of ${datacenter} can be reached from here; kvorum status --cluster compose says how to start it`,
     );
   }
   return id;
@@ -92,10 +92,14 @@ export async function reconnect(compose: ComposeProject, datacenter: DatacenterI
 }
 
 /** By service (the datacenter's name), running or not; the newest if an older one is being removed. */
-async function containerIds({ project }: ComposeProject): Promise<ReadonlyMap<string, string>> {
-  const filter = `label=com.docker.compose.project=${project}`;
+async function containerIds({ project }: Pick<ComposeProject, "project">): Promise<ReadonlyMap<string, string>> {
+  // The containers of `docker compose run` have the label of their service too.
+  const filters = [`project=${project}`, "oneoff=False"].flatMap((it) => [
+    "--filter",
+    `label=com.docker.compose.${it}`,
+  ]);
   const format = `{{.Label "${SERVICE_LABEL}"}} {{.ID}}`;
-  const printed = await runDocker("ps", "--all", "--no-trunc", "--filter", filter, "--format", format);
+  const printed = await runDocker("ps", "--all", "--no-trunc", ...filters, "--format", format);
   return new Map(
     printed
       .split("\n")

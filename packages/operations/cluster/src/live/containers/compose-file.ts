@@ -1,4 +1,4 @@
-// The Compose file of a topology. The repository's docker-compose.yml is that of `deploy`; compose-cluster.ts reads such a file.
+// The Compose file of a topology. The repository's docker-compose.yml is that of `deploy`; compose-model.ts reads such a file.
 import { createHash } from "node:crypto";
 import { KvorumError } from "@kvorum/base";
 import { datacentersOf, findNamedTopology, type Topology } from "@kvorum/wan";
@@ -9,6 +9,22 @@ export interface ComposeFileOptions {
   readonly named: string;
   /** kvorum's directory, as seen from the Compose file. */
   readonly buildContext: string;
+  /** Added to every published port. */
+  readonly portOffset: number;
+}
+
+/** The name under which the manual saves the file. Compose does not load it by itself, so it cannot hide the application's own. */
+export const COMPOSE_FILE_NAME = "compose.kvorum.yaml";
+/** Where the service `scenario` has the project's ./reports. */
+export const REPORTS_MOUNT = "/work/reports";
+/** Keeps the published ports of a few hundred regions below 65535. */
+export const PORT_OFFSET_MAX = 50_000;
+
+interface ServiceSettings {
+  readonly wan: string;
+  readonly hasProfile: boolean;
+  readonly volumeSuffix: string;
+  readonly portOffset: number;
 }
 
 /** The ports of the image. */
@@ -19,7 +35,7 @@ const PORTS_PER_REGION = 10;
 const RESERVED_NAMES: readonly string[] = ["single", "scenario", "archive"];
 
 /** @throws KvorumError invalid_argument — a region or a datacenter has the name of another service */
-export function composeFileOf(topology: Topology, { named, buildContext }: ComposeFileOptions): string {
+export function composeFileOf(topology: Topology, { named, buildContext, portOffset }: ComposeFileOptions): string {
   const [regions, datacenters] = [topology.regions.map(({ region }) => region), datacentersOf(topology)];
   const reserved = [...regions, ...datacenters].find((name) => RESERVED_NAMES.includes(name));
   if (reserved !== undefined) {
@@ -28,33 +44,45 @@ export function composeFileOf(topology: Topology, { named, buildContext }: Compo
       `the Compose file has its own service "${reserved}": rename it in ${named}`,
     );
   }
-  const project = named === TOPOLOGY_DEFAULT ? "kvorum" : `kvorum-${digestOf(topology)}`;
   const wan = wanNetworkOf(topology);
-  // Only in kvorum's own directory does a .env file select the datacenters' profile.
-  const hasProfile = buildContext === ".";
+  // The repository's own file keeps the names of earlier releases, and a .env file selects the profile of its datacenters.
+  const isOwn = buildContext === "." && named === TOPOLOGY_DEFAULT && portOffset === 0;
+  const volumeSuffix = isOwn ? "" : `-${digestOf(topology)}`;
   const reference = findNamedTopology(named) === undefined ? JSON.stringify(topology) : named;
   const keys = (names: readonly string[]): string => names.map((name) => `  ${name}:\n`).join("");
-  return `# The topology \`${topology.name}\` in containers, with real-world latencies between its regions. Printed by \`kvorum compose\`.
-# Needs Docker Compose v2. See docs/guides/containers.md.
-#
-#   docker compose up -d --build --wait
-#   docker compose run --rm scenario replication-lag       measures from inside, report in ./reports
-#   docker compose down -v                                 stops, and removes the data
-#   docker compose up -d --build --wait single             one region, one datacenter, no WAN
-#
-# Each datacenter's name is its hostname, with ports 7400 (gRPC) and 8400 (HTTP). On this machine's loopback they are
-# 741N and 841N in the first region, 742N and 842N in the second, and so on; N counts a region's datacenters from 0.
-name: ${project}
-
+  const settings = { wan, hasProfile: isOwn, volumeSuffix, portOffset };
+  return `${headerOf(topology, { isOwn, portOffset })}
 ${sharedSettings({ reference, buildContext })}services:
-${datacenterServices(topology, { wan, hasProfile })}
-${otherServices(wan)}# A region's datacenters share a network, and all datacenters share \`${wan}\`. Docker resolves names in the order of the
-# network names: as long as \`${wan}\` sorts last, siblings communicate inside their region, and keep doing so when \`docker
-# network disconnect ${project}_${wan}\` partitions it.
+${datacenterServices(topology, settings)}
+${otherServices(settings)}# A region's datacenters share a network, and all datacenters share \`${wan}\`. Docker resolves names in the order of the
+# network names: as long as \`${wan}\` sorts last, siblings communicate inside their region, and keep doing so when \`kvorum
+# fault disconnect\` partitions it. A service of yours is in a region if it joins that region's network, and not \`${wan}\`.
 networks:
 ${keys([...regions, wan, "single"])}
 volumes:
-${keys(["archive", ...datacenters, "single"])}`;
+${keys([...["archive", ...datacenters].map((name) => name + volumeSuffix), "single"])}`;
+}
+
+function headerOf(
+  { name }: Topology,
+  { isOwn, portOffset }: { readonly isOwn: boolean; readonly portOffset: number },
+): string {
+  const compose = isOwn ? "docker compose" : `docker compose -f ${COMPOSE_FILE_NAME}`;
+  const portsOf = (region: number): string =>
+    Object.values(CONTAINER_PORTS)
+      .map((port) => port + portOffset + region * PORTS_PER_REGION)
+      .join(" and ");
+  return `# The topology \`${name}\` in containers, with real-world latencies between its regions. Printed by \`kvorum compose\`.
+# Needs Docker Compose 2.20 or newer. See docs/guides/containers.md.
+#
+#   ${compose} up -d --build --wait
+#   ${compose} run --rm scenario replication-lag       measures from inside, report in ./reports
+#   ${compose} down -v                                 stops, and removes the data
+#   ${compose} up -d --build --wait single             one region, one datacenter, no WAN
+#
+# Each datacenter's name is its hostname, with ports 7400 (gRPC) and 8400 (HTTP). On this machine's loopback they count up
+# from ${portsOf(1)} in the first region, from ${portsOf(2)} in the second, and so on.
+${isOwn ? "name: kvorum\n" : ""}`;
 }
 
 /** The network between regions. Its name sorts after every region's, even after westus. */
@@ -67,7 +95,7 @@ export function wanNetworkOf({ regions }: Topology): string {
   return last < "wan" ? "wan" : `${last}-wan`;
 }
 
-/** Part of the project's name, so that a cluster never starts on the volumes of one with other members. */
+/** Part of the volumes' names, so that a cluster never starts on the volumes of one with other members. */
 function digestOf({ primaryRegion, regions }: Topology): string {
   return createHash("sha256")
     .update(JSON.stringify([primaryRegion, regions]))
@@ -77,27 +105,31 @@ function digestOf({ primaryRegion, regions }: Topology): string {
 
 function datacenterServices(
   { regions }: Topology,
-  { wan, hasProfile }: { readonly wan: string; readonly hasProfile: boolean },
+  { wan, hasProfile, volumeSuffix, portOffset }: ServiceSettings,
 ): string {
   const services: string[] = [];
-  let firstOffset = PORTS_PER_REGION;
+  let firstOffset = portOffset + PORTS_PER_REGION;
   for (const { region, datacenters } of regions) {
     for (const [i, datacenter] of datacenters.entries()) {
-      const ports = Object.values(CONTAINER_PORTS).map((port) => `"127.0.0.1:${port + firstOffset + i}:${port}"`);
       const lines = [
         ...(services.length === 0 ? ["<<: *container", "build: *build"] : ["<<: *datacenter"]),
         ...(hasProfile ? ["profiles: [deploy]"] : []),
         `environment: { <<: *environment, KVORUM_DATACENTER: ${datacenter} }`,
         `networks: [${region}, ${wan}]`,
         // In the short form, Compose would read a name of one letter as a Windows drive.
-        `volumes: [{ type: volume, source: ${datacenter}, target: /data }]`,
-        `ports: [${ports.join(", ")}]`,
+        `volumes: [{ type: volume, source: ${datacenter}${volumeSuffix}, target: /data }]`,
+        `ports: ${publishedPorts(firstOffset + i)}`,
       ];
       services.push(`  ${datacenter}:\n${lines.map((line) => `    ${line}\n`).join("")}`);
     }
     firstOffset += PORTS_PER_REGION * Math.ceil(datacenters.length / PORTS_PER_REGION);
   }
   return services.join("");
+}
+
+function publishedPorts(offset: number): string {
+  const ports = Object.values(CONTAINER_PORTS).map((port) => `"127.0.0.1:${port + offset}:${port}"`);
+  return `[${ports.join(", ")}]`;
 }
 
 /** A YAML string in which Compose substitutes no variables. */
@@ -140,7 +172,7 @@ x-environment: &environment
 `;
 }
 
-function otherServices(wan: string): string {
+function otherServices({ wan, volumeSuffix, portOffset }: ServiceSettings): string {
   return `  # One region with one datacenter, for development.
   single:
     <<: *container
@@ -152,16 +184,16 @@ function otherServices(wan: string): string {
       KVORUM_LOG_LEVEL: \${KVORUM_LOG_LEVEL:-info}
     networks: [single]
     volumes: ["single:/data"]
-    ports: ["127.0.0.1:7400:7400", "127.0.0.1:8400:8400"]
+    ports: ${publishedPorts(portOffset)}
 
   # \`docker compose run --rm scenario NAME\`: a scenario on the cluster above, from within its networks.
   scenario:
     <<: *datacenter
     profiles: [scenario]
     entrypoint: [node, /app/deploy/compose/scenario.mjs]
-    # Starts as root only to switch to the user who owns ./reports, and has no other capability.
+    # Starts as root only to give a new ./reports to the owner of this directory, and to switch to that user.
     user: root
-    cap_add: [SETUID, SETGID]
+    cap_add: [CHOWN, SETUID, SETGID]
     healthcheck: { disable: true }
     environment:
       KVORUM_CLUSTER_SIDE: inside
@@ -169,7 +201,7 @@ function otherServices(wan: string): string {
       KVORUM_ACCESS_TOKEN: \${KVORUM_ACCESS_TOKEN:-development-only}
     working_dir: /work
     networks: [${wan}]
-    volumes: ["./reports:/work/reports"]
+    volumes: ["./reports:${REPORTS_MOUNT}", ".:/project:ro"]
 
   # \`docker compose up -d archive\`: continuous backup, to its volume or to KVORUM_ARCHIVE (docs/operations/backup.md).
   archive:
@@ -191,7 +223,7 @@ function otherServices(wan: string): string {
       AWS_REGION:
       AWS_ENDPOINT_URL:
     networks: [${wan}]
-    volumes: ["archive:/data"]
+    volumes: ["archive${volumeSuffix}:/data"]
 
 `;
 }

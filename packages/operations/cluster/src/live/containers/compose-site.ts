@@ -26,9 +26,12 @@ export class ComposeSite implements Site {
   readonly kind = "containers";
   readonly startsWithWan = true;
   readonly project: ComposeProject;
+  /** How the user calls Compose for this project. */
+  readonly command: string;
 
-  constructor(project: ComposeProject) {
+  constructor(project: ComposeProject, command = "docker compose") {
     this.project = project;
+    this.command = command;
   }
 
   find({ datacenters }: ClusterRecord): Promise<readonly FoundNode[]> {
@@ -38,10 +41,13 @@ export class ComposeSite implements Site {
     );
   }
 
-  /** The id of the network between regions, which lasts until `docker compose down`. */
-  async findInstance(): Promise<string | null> {
-    const { side, wanNetwork } = this.project;
-    const inspect = ["network", "inspect", "--format", "{{.Id}}", wanNetwork];
+  /** The ids of the networks. `docker compose down` removes all that no other service still uses. */
+  async findInstance({ topology }: ClusterRecord): Promise<string | null> {
+    const { side, project, wanNetwork } = this.project;
+    const ofRegions = topology.regions
+      .filter(({ datacenters }) => datacenters.length > 0)
+      .map(({ region }) => `${project}_${region}`);
+    const inspect = ["network", "inspect", "--format", "{{.Id}}", wanNetwork, ...ofRegions];
     return side === "inside"
       ? null
       : await runDocker(...inspect).then(
@@ -53,7 +59,7 @@ export class ComposeSite implements Site {
   async whyOutOfReach(): Promise<string | null> {
     return (await canReachEngine(this.project))
       ? null
-      : "this needs a Docker engine, and none is reachable from here; run it on the Docker host";
+      : "this needs a Docker engine with Compose, and none is reachable from here; run it on the Docker host";
   }
 
   async pause(_record: ClusterRecord, { datacenter }: DatacenterRecord): Promise<void> {

@@ -1,6 +1,6 @@
-// A minimal wrapper of the docker CLI. Calls are asynchronous: blocking for a second would stall a run's clients, and
-// the report would show an outage.
-import { execFile } from "node:child_process";
+// A minimal wrapper of the docker CLI. Calls during a command are asynchronous: blocking for a second would stall a run's clients,
+// and the report would show an outage.
+import { execFile, spawnSync } from "node:child_process";
 import { promisify } from "node:util";
 import { KvorumError } from "@kvorum/base";
 
@@ -19,6 +19,16 @@ export async function runDocker(...args: readonly string[]): Promise<string> {
     const why = reported === "" ? `the docker command cannot be run: ${KvorumError.from(error).message}` : reported;
     throw new KvorumError("unreachable", `docker ${args.join(" ")}: ${why}`, { cause: error });
   }
+}
+
+/** Blocks, so it is only for finding the cluster at the start of a command. */
+export function askDocker(
+  args: readonly string[],
+  directory: string,
+): { readonly ok: true; readonly output: string } | { readonly ok: false; readonly reason: string } {
+  const options = { cwd: directory, encoding: "utf8", maxBuffer: Number.POSITIVE_INFINITY } as const;
+  const { status, stdout, stderr, error } = spawnSync("docker", args, options);
+  return status === 0 ? { ok: true, output: stdout } : { ok: false, reason: error?.message ?? stderr.trim() };
 }
 
 /** Whether an engine answers here. */

@@ -1,0 +1,185 @@
+// The addresses of a project's datacenters, verified against the engine. Commands reach nodes by their ports, and containers by their
+// project. Both must be those of this directory, or a command would change the cluster of another checkout.
+import { existsSync, realpathSync } from "node:fs";
+import { delimiter, sep } from "node:path";
+import { KvorumError, shellWord } from "@kvorum/base";
+import type { DatacenterRecord } from "../cluster-record.ts";
+import { CONTAINER_PORTS } from "./compose-file.ts";
+import { type ComposeModel, hostOf, type PublishedPort } from "./compose-model.ts";
+import { askDocker } from "./docker.ts";
+
+export type Address = Pick<DatacenterRecord, "host" | "grpcPort" | "httpPort">;
+
+interface Container {
+  readonly name: string;
+  /** Empty, like the next three, unless Compose created it. */
+  readonly project: string;
+  /** Also empty for a container of `docker compose run`. */
+  readonly service: string;
+  readonly directory: string;
+  readonly files: readonly string[];
+  readonly isDatacenter: boolean;
+  /** None while it is stopped. */
+  readonly ports: readonly PublishedPort[];
+}
+
+const LABELS = ["oneoff", "project", "service", "project.working_dir", "project.config_files"];
+const COLUMNS = [
+  "{{.Names}}",
+  ...LABELS.map((it) => `{{.Label "com.docker.compose.${it}"}}`),
+  "{{.Ports}}",
+  "{{.Command}}",
+];
+const PUBLISHED_PORT = /([^\s,]*):(\d+)->(\d+)\/tcp/g;
+const DATACENTER_COMMAND = /entrypoint\.mjs(?: datacenter\b|"?$)/;
+const MOVE_PORTS = "print this directory's file again with kvorum compose --port-offset 10000";
+
+/**
+ * A running container's own ports take precedence over the file, which may have changed since. Without an engine, nothing is verified.
+ * @throws KvorumError cluster_not_found — the project's containers or ports belong to another directory, project or service
+ * @throws KvorumError invalid_config — a datacenter's port is not published
+ */
+export function findAddresses(
+  model: ComposeModel,
+  datacenters: readonly string[],
+  startDirectory: string,
+): ReadonlyMap<string, Address> {
+  const containers = listContainers(startDirectory);
+  const directories = [startDirectory, model.directory].map(realPathOf);
+  const own = containers.filter(({ project, service }) => project === model.project && datacenters.includes(service));
+  for (const container of own) {
+    requireOwnContainer(container, model, directories);
+  }
+  if (own.length === 0) {
+    requireNoOtherProject(containers, model, directories);
+  }
+  const others = containers.filter((container) => !own.includes(container));
+  return new Map(
+    datacenters.map((datacenter) => {
+      const actual = own.filter(({ service }) => service === datacenter).flatMap(({ ports }) => ports);
+      const ports = [...actual, ...(model.ports.get(datacenter) ?? [])];
+      const find = (target: number): PublishedPort => mustFindPort(ports, { datacenter, target, model, others });
+      const { host, published } = find(CONTAINER_PORTS.grpcPort);
+      return [datacenter, { host, grpcPort: published, httpPort: find(CONTAINER_PORTS.httpPort).published }];
+    }),
+  );
+}
+
+/** Compose gives two directories of the same name the same project, and a service of the application may have a datacenter's name. */
+function requireOwnContainer(container: Container, model: ComposeModel, directories: readonly string[]): void {
+  const { name, project, directory, isDatacenter } = container;
+  if (!isDatacenter) {
+    throw new KvorumError(
+      "cluster_not_found",
+      `container ${name} has the name of a datacenter, but does not run kvorum`,
+      {
+        remedy: `rename the service ${container.service}, or the datacenter`,
+      },
+    );
+  }
+  // A directory that is gone was renamed, or is that of the engine's host.
+  const isHere = !existsSync(directory) || directories.some((here) => isNested(here, realPathOf(directory)));
+  if (!isHere && !model.isFallback) {
+    throw new KvorumError(
+      "cluster_not_found",
+      `the Compose project ${project} was started in another directory, ${directory}`,
+      {
+        remedy: `to use that cluster, run the command there
+to start another one here, set COMPOSE_PROJECT_NAME in .env, and ${MOVE_PORTS}`,
+      },
+    );
+  }
+}
+
+/** Compose does not remember the options of an earlier call, such as `-p`. */
+function requireNoOtherProject(
+  containers: readonly Container[],
+  model: ComposeModel,
+  directories: readonly string[],
+): void {
+  const started = containers.filter(
+    ({ project, service, directory, isDatacenter }) =>
+      isDatacenter && service !== "single" && project !== model.project && directories.includes(realPathOf(directory)),
+  );
+  const remedies = new Map(
+    started.map(({ project, files }) => [
+      project,
+      `to use ${project}: export COMPOSE_PROJECT_NAME=${project} COMPOSE_FILE=${shellWord(files.join(delimiter))}`,
+    ]),
+  );
+  if (remedies.size > 0) {
+    throw new KvorumError(
+      "cluster_not_found",
+      `the Compose project ${model.project} has no datacenters; those of this directory belong to ${[...remedies.keys()].join(" and ")}`,
+      { remedy: [...remedies.values()].join("\n") },
+    );
+  }
+}
+
+interface PortQuery {
+  readonly datacenter: string;
+  readonly target: number;
+  readonly model: ComposeModel;
+  /** The containers that are not this cluster's. */
+  readonly others: readonly Container[];
+}
+
+function mustFindPort(
+  ports: readonly PublishedPort[],
+  { datacenter, target, model, others }: PortQuery,
+): PublishedPort {
+  const port = ports.find((it) => it.target === target && it.published > 0);
+  if (port === undefined) {
+    throw new KvorumError(
+      "invalid_config",
+      `the Compose file in ${model.directory} does not publish port ${target} of ${datacenter}`,
+      {
+        remedy: `write it as "127.0.0.1:PORT:${target}", or print the file again with kvorum compose`,
+      },
+    );
+  }
+  const holder = others.find((it) =>
+    it.ports.some(({ host, published }) => host === port.host && published === port.published),
+  );
+  if (holder !== undefined) {
+    const origin = holder.directory === "" ? "" : `, which was started in ${holder.directory}`;
+    throw new KvorumError(
+      "cluster_not_found",
+      `${datacenter} of the Compose project ${model.project} is not running, and its port ${port.published} belongs to container ${holder.name}${origin}`,
+      { remedy: `stop that container, or ${MOVE_PORTS}\nthen: ${model.command} up -d --wait` },
+    );
+  }
+  return port;
+}
+
+/** All of the engine's, running or not; none if no engine answers. */
+function listContainers(startDirectory: string): readonly Container[] {
+  const answer = askDocker(["ps", "--all", "--no-trunc", "--format", COLUMNS.join("\t")], startDirectory);
+  const lines = answer.ok ? answer.output.split("\n").filter((line) => line !== "") : [];
+  return lines.map((line) => {
+    const [name = "", oneoff = "", project = "", service = "", directory = "", files = "", ports = "", command = ""] =
+      line.split("\t");
+    return {
+      name,
+      project,
+      service: oneoff === "True" ? "" : service,
+      directory,
+      files: files.split(","),
+      isDatacenter: DATACENTER_COMMAND.test(command),
+      ports: [...ports.matchAll(PUBLISHED_PORT)].map(([, hostIp, published, target]) => ({
+        host: hostOf(hostIp),
+        published: Number(published),
+        target: Number(target),
+      })),
+    };
+  });
+}
+
+/** Whether one of the directories is the other, or contains it. */
+function isNested(a: string, b: string): boolean {
+  return `${a}${sep}`.startsWith(`${b}${sep}`) || `${b}${sep}`.startsWith(`${a}${sep}`);
+}
+
+function realPathOf(path: string): string {
+  return existsSync(path) ? realpathSync(path) : path;
+}

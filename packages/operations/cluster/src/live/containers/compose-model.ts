@@ -1,0 +1,202 @@
+// The Compose project that a directory means, and its datacenters. Compose is asked for them, because they depend on .env, COMPOSE_FILE,
+// includes, overrides and the directory's name. Only where Compose gives no answer is a printed file read as it stands.
+import { readdirSync, statSync } from "node:fs";
+import { basename, delimiter, dirname, join, relative, resolve } from "node:path";
+import { KvorumError, shellWord } from "@kvorum/base";
+import { KVORUM_DIRECTORY, readTextFile } from "@kvorum/runtime/files";
+import { parseYamlFile, schemaProblems } from "@kvorum/wan";
+import { z } from "zod";
+import { directoriesUpwards } from "../processes/started-clusters.ts";
+import { REPORTS_MOUNT } from "./compose-file.ts";
+import { askDocker } from "./docker.ts";
+
+export interface PublishedPort {
+  readonly host: string;
+  readonly published: number;
+  readonly target: number;
+}
+
+export interface ComposeModel {
+  readonly project: string;
+  /** How the user calls Compose for this project: `docker compose`, with `-f` if it needs that. */
+  readonly command: string;
+  /** Of the printed file. */
+  readonly directory: string;
+  /** No file was found, so this is kvorum's own, which may have been started in any copy of kvorum. */
+  readonly isFallback: boolean;
+  /** The variables that the datacenters share. */
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  /** By service. */
+  readonly ports: ReadonlyMap<string, readonly PublishedPort[]>;
+}
+
+type Services = Pick<ComposeModel, "environment" | "ports">;
+
+/** In the order in which Compose looks for them. */
+const DEFAULT_FILES: readonly string[] = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
+/** Tells kvorum's Compose file from the application's own. */
+const OWN_FILE = /^x-environment: &environment\s+KVORUM_CLUSTER: compose\s/m;
+/** Compose's exit code for this differs between versions. */
+const NO_FILE = /no configuration file provided/;
+
+const configSchema = z.object({
+  name: z.string(),
+  services: z
+    .record(
+      z.string(),
+      z.object({
+        environment: z.record(z.string(), z.string().nullable()).default({}),
+        ports: z
+          .array(z.object({ host_ip: z.string().optional(), published: z.unknown().optional(), target: z.number() }))
+          .default([]),
+        volumes: z.array(z.object({ source: z.string().optional(), target: z.string().optional() })).default([]),
+      }),
+    )
+    .default({}),
+});
+type Config = z.infer<typeof configSchema>;
+
+const fileSchema = z.object({
+  name: z.string().optional(),
+  "x-environment": z.object({ KVORUM_TOPOLOGY: z.string() }),
+  services: z.record(z.string(), z.object({ ports: z.array(z.unknown()).default([]) })),
+});
+
+/**
+ * The project of `docker compose` in this directory, if it has datacenters; else that of the nearest printed file; else kvorum's own.
+ * @throws KvorumError invalid_argument, invalid_config — there are several printed files, or Compose rejects the project
+ */
+export function findComposeModel(startDirectory: string): ComposeModel {
+  const usual = askCompose(startDirectory, []);
+  const included = usual instanceof KvorumError ? undefined : usual && modelOf(usual, startDirectory);
+  if (included !== undefined) {
+    return included;
+  }
+  const printed = findPrintedFile(startDirectory);
+  if (printed === undefined && usual instanceof KvorumError) {
+    throw usual;
+  }
+  const path = printed ?? join(KVORUM_DIRECTORY, "docker-compose.yml");
+  const directory = dirname(path);
+  const config = askCompose(directory, ["-f", basename(path)]);
+  if (config instanceof KvorumError) {
+    throw config;
+  }
+  const { project, environment, ports } = (config && modelOf(config, directory)) ?? readPrintedFile(path);
+  const command = `docker compose -f ${shellWord(relative(startDirectory, path))}`;
+  return {
+    project: config?.name ?? project,
+    command,
+    directory,
+    isFallback: printed === undefined,
+    environment,
+    ports,
+  };
+}
+
+/** The address at which this machine reaches a port that is published on `hostIp`. */
+export function hostOf(hostIp: string | undefined): string {
+  return hostIp !== undefined && /^[1-9][\d.]+$/.test(hostIp) ? hostIp : "127.0.0.1";
+}
+
+/** @returns undefined if Compose is not installed or finds no file, and an error if it rejects the project */
+function askCompose(directory: string, options: readonly string[]): Config | KvorumError | undefined {
+  const answer = askDocker(["compose", ...options, "--profile", "*", "config", "--format", "json"], directory);
+  if (answer.ok) {
+    return configSchema.parse(JSON.parse(answer.output));
+  }
+  if (NO_FILE.test(answer.reason) || !askDocker(["compose", "version"], directory).ok) {
+    return undefined;
+  }
+  return new KvorumError("invalid_config", `Compose cannot load the project in ${directory}: ${answer.reason}`, {
+    remedy: `correct it until this succeeds there: ${["docker compose", ...options.map(shellWord), "config"].join(" ")}`,
+  });
+}
+
+/** Undefined if the project has no datacenter. */
+function modelOf({ name, services }: Config, startDirectory: string): ComposeModel | undefined {
+  const datacenter = Object.values(services).find(
+    ({ environment }) => environment.KVORUM_CLUSTER === "compose" && environment.KVORUM_DATACENTER !== undefined,
+  );
+  if (datacenter === undefined) {
+    return undefined;
+  }
+  // Compose prints a file that it could load again.
+  const literalOf = (text: string | null | undefined): string | undefined => text?.replaceAll("$$", "$");
+  const reports = literalOf(services.scenario?.volumes.find(({ target }) => target === REPORTS_MOUNT)?.source);
+  const ports = Object.entries(services).map(([service, { ports }]): [string, readonly PublishedPort[]] => [
+    service,
+    ports.map(({ host_ip, published, target }) => ({ host: hostOf(host_ip), published: Number(published), target })),
+  ]);
+  return {
+    project: name,
+    command: "docker compose",
+    directory: reports === undefined ? startDirectory : dirname(reports),
+    isFallback: false,
+    environment: Object.fromEntries(
+      Object.entries(datacenter.environment).map(([key, text]) => [key, literalOf(text)]),
+    ),
+    ports: new Map(ports),
+  };
+}
+
+/** The file of COMPOSE_FILE, else the nearest one in this directory or a parent. */
+function findPrintedFile(startDirectory: string): string | undefined {
+  const named = process.env.COMPOSE_FILE?.split(delimiter)
+    .map((path) => resolve(startDirectory, path))
+    .find(isOwnFile);
+  if (named !== undefined) {
+    return named;
+  }
+  for (const directory of directoriesUpwards(startDirectory)) {
+    const names = listYamlFiles(directory).filter((name) => isOwnFile(join(directory, name)));
+    const usual = DEFAULT_FILES.find((name) => names.includes(name));
+    if (usual === undefined && names.length > 1) {
+      throw new KvorumError(
+        "invalid_argument",
+        `${directory} has several Compose files of kvorum: ${names.join(", ")}`,
+        { remedy: "set COMPOSE_FILE to the one that runs" },
+      );
+    }
+    const name = usual ?? names[0];
+    if (name !== undefined) {
+      return join(directory, name);
+    }
+  }
+  return undefined;
+}
+
+function listYamlFiles(directory: string): readonly string[] {
+  try {
+    return readdirSync(directory).filter((name) => /\.ya?ml$/.test(name));
+  } catch {
+    return []; // a parent directory need not be readable
+  }
+}
+
+function isOwnFile(path: string): boolean {
+  try {
+    return statSync(path).isFile() && OWN_FILE.test(readTextFile(path, path));
+  } catch {
+    return false; // Compose could not have read it either
+  }
+}
+
+/** Without Compose, a file that names no project has none: no container is then found or changed. */
+function readPrintedFile(path: string): Services & Pick<ComposeModel, "project"> {
+  const file = parseYamlFile(readTextFile(path, path), path);
+  const parsed = fileSchema.safeParse(file.value);
+  if (!parsed.success) {
+    throw file.errorOf(schemaProblems(parsed.error.issues, file.value));
+  }
+  const { name = "", services, "x-environment": environment } = parsed.data;
+  const portOf = (mapping: unknown): PublishedPort => {
+    const [target, published, hostIp] = String(mapping).split(":").reverse();
+    return { host: hostOf(hostIp), published: Number(published), target: Number(target) };
+  };
+  return {
+    project: process.env.COMPOSE_PROJECT_NAME || name,
+    environment: { ...environment, KVORUM_ACCESS_TOKEN: process.env.KVORUM_ACCESS_TOKEN },
+    ports: new Map(Object.entries(services).map(([service, { ports }]) => [service, ports.map(portOf)])),
+  };
+}
