@@ -4,6 +4,8 @@ import { counted, KvorumError, shellWord } from "@kvorum/base";
 import {
   type ClusterRecord,
   type ClustersToStop,
+  COMPOSE_CLUSTER,
+  ComposeSite,
   findClustersToStop,
   findComposeLeftover,
   findRunningClusters,
@@ -86,7 +88,7 @@ function selectClusters(context: CliContext, { all, cluster }: DownOptions): Clu
   try {
     return { ended: [mustBeOurs(mustFindCluster(context.directory, cluster))], spared: [] };
   } catch (error) {
-    if (KvorumError.from(error).code === "cluster_not_found") {
+    if (KvorumError.from(error).code === "cluster_not_found" && cluster !== COMPOSE_CLUSTER) {
       return { ended: [], spared: [] };
     }
     throw error;
@@ -127,8 +129,8 @@ function mustBeOurs(record: ClusterRecord): ClusterRecord {
     return record;
   }
   const how =
-    record.site.kind === "containers"
-      ? "docker compose down (-v: its data too)"
+    record.site instanceof ComposeSite
+      ? `${record.site.command} down (-v: every volume of that project too)`
       : "the tool that started it on its hosts";
   throw new KvorumError("invalid_argument", `the cluster ${record.id} must be stopped with ${how}`);
 }

@@ -6,6 +6,7 @@ import { linksFromStatus } from "../operator/reported-faults.ts";
 import { readWanSettings } from "./active-faults.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
 import { readClusterStatus } from "./cluster-status.ts";
+import { ComposeSite } from "./containers/compose-site.ts";
 
 /** @param named the value of --cluster */
 export async function readSituation(known: ClusterRecord, named: string | undefined): Promise<Situation> {
@@ -21,9 +22,10 @@ export function situationOf(record: ClusterRecord, status: ClusterStatus, named:
     topology,
     status,
     isOnHosts,
-    changes: (isOnHosts ? linksFromStatus(status) : readWanSettings(record)).active,
+    // Only a local process reads the saved faults when it starts. A container that Docker starts has none.
+    changes: (record.site.kind === "processes" ? readWanSettings(record) : linksFromStatus(status)).active,
     needsPrimaryDown: needsPrimaryDown(nodes, topology.regions.length),
-    startCommand: record.site.kind === "containers" ? "docker compose up -d --wait" : null,
+    startCommand: record.site instanceof ComposeSite ? `${record.site.command} up -d --wait` : null,
     clusterFlag: clusterFlagOf(named),
   };
 }
