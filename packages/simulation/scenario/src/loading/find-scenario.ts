@@ -7,7 +7,7 @@ import { KVORUM_DIRECTORY } from "@kvorum/runtime/files";
 export const LIBRARY_DIRECTORY: string = join(KVORUM_DIRECTORY, "scenarios");
 
 /** The suffixes of scenarios that are programs. */
-export const MODULE_SUFFIXES: readonly string[] = [".ts", ".js", ".mjs"];
+export const MODULE_SUFFIXES: readonly string[] = [".ts", ".mts", ".js", ".mjs"];
 const SUFFIXES = [".yaml", ...MODULE_SUFFIXES];
 const BARE_NAME = /^[a-z0-9][a-z0-9-]*$/;
 
