@@ -60,7 +60,10 @@ function createCheckCommand(context: CliContext): CliCommand {
 function createNewCommand(context: CliContext): CliCommand {
   return new CliCommand("new")
     .description("create NAME.yaml or the script NAME.ts in scenarios/, or in the current directory")
-    .argument("<name>", "lower-case letters, digits and hyphens; with .ts, a script that measures replication lag")
+    .argument(
+      "<name>",
+      "lower-case letters, digits and hyphens; with .ts or .mts, a script that measures replication lag",
+    )
     .addOption(new Option("--template <name>", "the template to start from").choices(SCENARIO_TEMPLATES).default("lag"))
     .addOption(
       new Option("--from <profile>", "model the traffic in a profile.json of kvorum dev --out").conflicts("template"),

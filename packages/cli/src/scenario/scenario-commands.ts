@@ -14,6 +14,7 @@ import { formatTable } from "../output/table.ts";
 import { scenarioFromProfile } from "./scenario-from-profile.ts";
 import { scriptText, templateText, topologyReference } from "./scenario-templates.ts";
 import { durationMsOf } from "./scenario-texts.ts";
+import { notesOnScript } from "./script-notes.ts";
 
 /** Lists the bundled scenarios. @throws KvorumError invalid_config — one of them does not load */
 export async function listScenarios({ paint }: CliContext): Promise<CommandReport> {
@@ -65,7 +66,7 @@ export interface NewScenarioOptions {
 const NAME = /^[a-z][a-z0-9-]{0,62}$/;
 
 /**
- * Writes NAME.yaml or NAME.ts into scenarios/ if it exists, else into the working directory.
+ * Writes NAME.yaml, NAME.ts or NAME.mts into scenarios/ if it exists, else into the working directory.
  * @throws KvorumError invalid_argument — invalid name, or the file exists
  */
 export async function createScenario(
@@ -73,8 +74,8 @@ export async function createScenario(
   { name: fileName, template, from, topology }: NewScenarioOptions & { readonly name: string },
 ): Promise<CommandReport> {
   const { directory } = context;
-  const name = fileName.replace(/\.(?:ts|yaml)$/, "");
-  const isScript = fileName.endsWith(".ts");
+  const name = fileName.replace(/\.(?:m?ts|yaml)$/, "");
+  const isScript = /\.m?ts$/.test(fileName);
   if (!NAME.test(name)) {
     const rule = "lower-case letters, digits and hyphens, letter first";
     throw new KvorumError("invalid_argument", `the name of a scenario has ${rule}, found ${JSON.stringify(name)}`);
@@ -86,7 +87,7 @@ export async function createScenario(
     );
   }
   const place = existsSync(join(directory, "scenarios")) ? join(directory, "scenarios") : directory;
-  const file = join(place, `${name}.${isScript ? "ts" : "yaml"}`);
+  const file = join(place, isScript ? fileName : `${name}.yaml`);
   const fromTemplate = (named: string): string => {
     const wanted = {
       name,
@@ -100,6 +101,9 @@ export async function createScenario(
       ? fromTemplate(topology ?? TOPOLOGY_DEFAULT)
       : scenarioFromProfile({ directory, file, name, from, topology });
   await writeNew(file, text.replace("SCHEMA", schemaSeenFrom(place)));
+  for (const note of isScript ? notesOnScript(file) : []) {
+    context.stderr.write(`note: ${note}\n`);
+  }
   const origin = from === undefined ? `the template ${template}` : `the traffic in ${from}`;
   const shown = shownPath(file);
   return {

@@ -1,0 +1,40 @@
+// What a project needs before a new script runs and passes tsc. kvorum changes none of the project's files.
+import { existsSync, readFileSync } from "node:fs";
+import module from "node:module";
+import { dirname, extname, join } from "node:path";
+import { shellWord } from "@kvorum/base";
+import { shownPath } from "@kvorum/scenario/loading";
+
+/** One line each; none if the project is ready. */
+export function notesOnScript(file: string): readonly string[] {
+  const findAbove = (...path: readonly string[]): string | undefined => findUpwards(dirname(file), join(...path));
+  const hasTsconfig = findAbove("tsconfig.json") !== undefined;
+  const shown = shownPath(file);
+  const notes: string[] = [];
+  if (module.registerHooks === undefined) {
+    notes.push(
+      `running ${shown} needs Node 22 or newer, found ${process.version}; YAML scenarios work with this version`,
+    );
+  }
+  // Setting "type": "module" would also satisfy tsc, but change how the project's own files are loaded.
+  if (hasTsconfig && extname(file) === ".ts" && isCommonJs(findAbove("package.json"))) {
+    const rename = `mv ${shellWord(shown)} ${shellWord(shown.replace(/ts$/, "mts"))}`;
+    notes.push(`this project is CommonJS; if tsc rejects the script's imports, make it an ES module: ${rename}`);
+  }
+  if (hasTsconfig && findAbove("node_modules", "@types", "node") === undefined) {
+    notes.push('tsc needs the types of Node: install @types/node, and add "node" to "types" in tsconfig.json');
+  }
+  return notes;
+}
+
+function findUpwards(directory: string, name: string): string | undefined {
+  const path = join(directory, name);
+  if (existsSync(path)) {
+    return path;
+  }
+  return dirname(directory) === directory ? undefined : findUpwards(dirname(directory), name);
+}
+
+function isCommonJs(manifest: string | undefined): boolean {
+  return manifest === undefined || !/"type"\s*:\s*"module"/.test(readFileSync(manifest, "utf8"));
+}
