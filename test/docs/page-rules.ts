@@ -39,7 +39,7 @@ const COMMON_RULES: readonly Rule[] = [
   { command: "kvorum get", isRetried: true },
   { command: "s3://", replace: ["s3://bucket/prefix", "./archive"] },
   { command: "--cluster compose", skip: "needs Docker; test/docker runs the CLI against the Compose cluster" },
-  { command: "docker compose up", skip: "needs Docker; test/docker starts the Compose cluster" },
+  { command: "docker compose ", skip: "needs Docker; test/docker starts the Compose cluster" },
   { command: "kubectl", skip: "needs Kubernetes; test/kubernetes runs the Job" },
   { command: "kvorum bench", skip: "a benchmark needs an idle machine for minutes" },
   { command: "npm:kvorum", skip: "needs the unpacked tarball and the npm registry" },
