@@ -37,10 +37,20 @@ type Work<T> = (kv: Kv, call: { readonly timeoutMs: number }, submitter: Submitt
  */
 export async function withClient<T>(context: CliContext, options: ClientOptions, work: Work<T>): Promise<T> {
   const { shared, directory } = context;
-  const run = (): Promise<T> => withOpenClient(context, options, work);
   if (shared === null) {
-    return await withAdvice(adviceRequestFrom(mustFindCluster(directory, options.cluster), options), run);
+    // Asking Compose for the cluster takes time, which must not count towards the timeout.
+    const record = mustFindCluster(directory, options.cluster);
+    const open = async (): Promise<OpenClient> => {
+      const submitter = await connect(record, options);
+      return { submitter, bookmark: undefined, release: () => submitter.close() };
+    };
+    return await withAdvice(adviceRequestFrom(record, options), () => withOpenClient(context, options, open, work));
   }
+  const reuse = async (): Promise<OpenClient> => {
+    const { bookmark } = shared;
+    return { submitter: await shared.submitterIn(options.region), bookmark, release: (seen) => shared.saw(seen) };
+  };
+  const run = (): Promise<T> => withOpenClient(context, options, reuse, work);
   return shared.record === null ? await run() : await withAdvice(adviceRequestFrom(shared.record, options), run);
 }
 
@@ -55,10 +65,15 @@ function needsLeaderNow({ consistency, isLongRunning = false }: ClientOptions): 
   return !isLongRunning && (consistency === undefined || consistency === "strong");
 }
 
-async function withOpenClient<T>(context: CliContext, options: ClientOptions, work: Work<T>): Promise<T> {
+async function withOpenClient<T>(
+  context: CliContext,
+  options: ClientOptions,
+  open: () => Promise<OpenClient>,
+  work: Work<T>,
+): Promise<T> {
   const startedAtMs = performance.now();
   const { database, timeout } = options;
-  const { submitter, bookmark, release } = await openClient(context, options);
+  const { submitter, bookmark, release } = await open();
   const onClose = (): void => undefined;
   const kv = new Kv({ submitter, database, consistency: "strong", timeoutMs: timeout, bookmark, onClose });
   try {
@@ -87,16 +102,6 @@ interface OpenClient {
   readonly bookmark: string | undefined;
   /** Called when the command ends, with its final bookmark. */
   release(bookmark: string): void;
-}
-
-/** A command in a shell reuses the shell's client; a standalone command opens one. */
-async function openClient({ shared, directory }: CliContext, options: ClientOptions): Promise<OpenClient> {
-  if (shared !== null) {
-    const { bookmark } = shared;
-    return { submitter: await shared.submitterIn(options.region), bookmark, release: (seen) => shared.saw(seen) };
-  }
-  const submitter = await connect(mustFindCluster(directory, options.cluster), options);
-  return { submitter, bookmark: undefined, release: () => submitter.close() };
 }
 
 /**
