@@ -136,6 +136,8 @@ export default defineConfig({
       onBuiltPackage("arm", { testTimeout: simulationTestTimeoutMs, hookTimeout: simulationTestTimeoutMs }),
       onBuiltPackage("docker", {
         globalSetup: ["test/support/build-kvorum.ts", "test/docker/support/build-image.ts"],
+        // The environments of one file run side by side, one per core.
+        maxConcurrency: 2,
         fileParallelism: false,
         testTimeout: containerTestTimeoutMs,
         hookTimeout: containerTestTimeoutMs,

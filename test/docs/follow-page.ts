@@ -30,7 +30,7 @@ export async function followPage(page: string, steps: readonly Step[], terminal:
         await vi.waitFor(() => expectSample("kvorum dev", step.sample, session.dev?.output ?? ""), WAIT);
         break;
       case "save":
-        writeFileSync(join(terminal.directory, step.file), step.text);
+        terminal.save(step.file, step.text);
         break;
       case "replace-function":
         replaceFunction(join(terminal.directory, step.file), step.text);

@@ -1,7 +1,7 @@
 // A reader's terminal: bash in a project that has kvorum and Deno installed.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { chownSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { KVORUM } from "../support/kvorum.ts";
 import { REPOSITORY_DIRECTORY } from "../tidy/source-files.ts";
@@ -44,33 +44,56 @@ export class Job {
   }
 }
 
+export interface TerminalOptions {
+  readonly environment: NodeJS.ProcessEnv;
+  /** Default: the user who runs the tests. */
+  readonly user?: { readonly uid: number; readonly gid: number } | undefined;
+}
+
 export class Terminal implements AsyncDisposable {
   directory: string;
-  readonly #environment: NodeJS.ProcessEnv;
+  readonly #options: TerminalOptions;
   readonly #jobs: Job[] = [];
 
-  constructor(project: string) {
+  constructor(directory: string, options: TerminalOptions) {
+    this.directory = directory;
+    this.#options = options;
+  }
+
+  /** Links this clone into an empty project. */
+  static withClone(project: string): Terminal {
     const bin = join(project, "node_modules", ".bin");
     mkdirSync(bin, { recursive: true });
     symlinkSync(REPOSITORY_DIRECTORY, join(project, "node_modules", "kvorum"));
     for (const [name, script] of Object.entries(PROGRAMS)) {
       writeFileSync(join(bin, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
     }
-    this.directory = project;
-    this.#environment = {
+    const environment = {
       ...process.env,
       PATH: [bin, join(REPOSITORY_DIRECTORY, "node_modules", ".bin"), process.env.PATH].join(delimiter),
       XDG_STATE_HOME: join(project, ".state"),
       NO_COLOR: "1",
       no_proxy: "127.0.0.1",
     };
+    return new Terminal(project, { environment });
+  }
+
+  /** Saves a file as the terminal's user. */
+  save(file: string, text: string): void {
+    const path = join(this.directory, file);
+    const { user } = this.#options;
+    writeFileSync(path, text);
+    if (user !== undefined) {
+      chownSync(path, user.uid, user.gid);
+    }
   }
 
   start(command: string): Job {
     const job = new Job(
       spawn("bash", ["-e", "-o", "pipefail", "-c", command], {
         cwd: this.directory,
-        env: this.#environment,
+        env: this.#options.environment,
+        ...this.#options.user,
         stdio: ["ignore", "pipe", "pipe"],
         detached: true,
       }),

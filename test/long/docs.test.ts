@@ -64,7 +64,9 @@ function defineTests(page: string, steps: readonly Step[]): void {
       await using owner = PAGE_RULES[page]?.hasHosts
         ? await ProtectedCluster.start({ topology: HOSTS })
         : new Workplace();
-      await using terminal = new Terminal(owner instanceof Workplace ? owner.directory : owner.workplace.directory);
+      await using terminal = Terminal.withClone(
+        owner instanceof Workplace ? owner.directory : owner.workplace.directory,
+      );
       await followPage(page, runnable, terminal);
     });
   }
@@ -79,7 +81,7 @@ function defineRefresh(page: string, steps: readonly Step[]): void {
   for (const { command, sample } of sampled) {
     test(`docs: ${page}: refreshes the sample of ${command}`, { timeout: PAGE_TIMEOUT_MS }, async () => {
       await using workplace = new Workplace();
-      await using terminal = new Terminal(workplace.directory);
+      await using terminal = Terminal.withClone(workplace.directory);
       await followPage(page, files, terminal);
       const job = terminal.start(command);
       expect(await job.exitCode, job.output).toBe(0);

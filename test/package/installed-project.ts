@@ -10,7 +10,7 @@ export const INSTALL_TIMEOUT_MS = 600_000;
 
 const PROGRAMS = join(import.meta.dirname, "programs");
 
-const PATH_OF_OTHERS = (process.env.PATH ?? "")
+export const PATH_OF_OTHERS = (process.env.PATH ?? "")
   .split(delimiter)
   .filter((directory) => !directory.startsWith(REPOSITORY_DIRECTORY))
   .join(delimiter);
@@ -103,6 +103,6 @@ export class InstalledProject implements Disposable {
   }
 }
 
-function environmentOfOthers(): NodeJS.ProcessEnv {
+export function environmentOfOthers(): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !OWN_VARIABLE.test(name)));
 }
