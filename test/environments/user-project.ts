@@ -84,7 +84,7 @@ export class UserProject implements AsyncDisposable {
     const inherited = Object.entries(environmentOfOthers()).filter(
       ([name]) => !/^(?:npm_|XDG_|COMPOSE_|INIT_CWD)/.test(name),
     );
-    const bins = [directory, this.checkout].map((path) => join(path, "node_modules", ".bin"));
+    const bins = [directory, this.directory, this.checkout].map((path) => join(path, "node_modules", ".bin"));
     const environment = {
       ...Object.fromEntries(inherited),
       PATH: [...(await this.toolbox.pathFor(node)), ...bins, PATH_OF_OTHERS].join(delimiter),
