@@ -61,7 +61,7 @@ async function importAnew(file: string, { stripsTypes }: { readonly stripsTypes:
   for (const path of Object.keys(cache).filter((it) => isUsers(pathToFileURL(it).href))) {
     delete cache[path];
   }
-  const isTypeScript = (url: string): boolean => /\.ts(?:\?|$)/.test(url) && !url.startsWith(KVORUM_SOURCES);
+  const isTypeScript = (url: string): boolean => /\.m?ts(?:\?|$)/.test(url) && !url.startsWith(KVORUM_SOURCES);
   const hooks = module.registerHooks({
     resolve: (specifier, context, next) => {
       const found = next(
