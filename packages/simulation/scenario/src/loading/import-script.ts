@@ -21,11 +21,6 @@ let imports = 0;
  * @throws whatever a module throws, or Node when there is none or it cannot be parsed
  */
 export async function importScript(file: string): Promise<unknown> {
-  if (module.registerHooks === undefined) {
-    throw new Error(
-      `a TypeScript scenario needs Node 22 or newer, found ${process.version}; YAML scenarios work with this version`,
-    );
-  }
   prepareForScripts();
   installRoutedOpenKv();
   // An application that imports kvorum/register would otherwise open a store of its own.
@@ -54,6 +49,11 @@ export async function importScript(file: string): Promise<unknown> {
 
 /** TypeScript is loaded as an ES module regardless of package.json, even in node_modules, which holds an installed kvorum's scenarios. */
 async function importAnew(file: string, { stripsTypes }: { readonly stripsTypes: boolean }): Promise<unknown> {
+  if (module.registerHooks === undefined) {
+    throw new Error(
+      `a TypeScript scenario needs Node 22 or newer, found ${process.version}; YAML scenarios work with this version`,
+    );
+  }
   // The queue listeners of an earlier import would otherwise take this run's messages.
   HANDLE_ROUTER.generation += 1;
   const query = imports++ === 0 ? "" : `?import=${imports}`;
