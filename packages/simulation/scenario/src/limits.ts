@@ -103,6 +103,8 @@ export const STALL = {
   pacesMin: 2,
   /** A shorter interval counts as this, in ms, which bounds the number of estimated samples. */
   paceMsMin: 1,
+  /** The pace is an estimate, so a verdict must also hold this much further into the tail: at p92 for p90. */
+  tailMargin: 0.8,
   /** A report warns of a stall from this length on, in ms, even if it decides no verdict. The spikes of a link are shorter. */
   warningMsMin: 250,
 } as const;

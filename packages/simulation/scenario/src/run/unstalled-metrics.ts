@@ -3,6 +3,7 @@ import { DurationHistogram } from "@kvorum/measurements";
 import { PERCENTILE_SHARES } from "@kvorum/report";
 import type { Expectation, TimeAboveExpectation } from "../expectation/expectation-schema.ts";
 import { timeAboveQueriesOf } from "../expectation/time-above-queries.ts";
+import { STALL } from "../limits.ts";
 import { IntervalCounts } from "../recording/interval-counts.ts";
 import type { OperationKind } from "../recording/operation-kind.ts";
 import { lengthOf } from "../recording/time-above-query.ts";
@@ -41,7 +42,8 @@ export function findUnstalled(expectation: Expectation, measured: number, run: R
   }
   const samples = omitted.filter(({ kind }) => metric === `${kind}Ms`);
   const [first] = samples;
-  if (first === undefined || !("percentile" in expectation) || expectation.percentile === "count") {
+  const percentile = "percentile" in expectation ? expectation.percentile : "count";
+  if (first === undefined || percentile === "count" || percentile === "min") {
     return undefined;
   }
   const histogram = new DurationHistogram();
@@ -49,7 +51,10 @@ export function findUnstalled(expectation: Expectation, measured: number, run: R
   for (const durationMs of [...(own.failedAfterMs.get(first.kind) ?? []), ...samples.map((it) => it.durationMs)]) {
     histogram.record(durationMs);
   }
-  return Math.max(measured, histogram.percentileMs(100 * PERCENTILE_SHARES[expectation.percentile]));
+  // A loop may make up for the omitted operations afterwards. Then those take the place of fast samples, and do not add to their number.
+  const ownShare = 1 - samples.length / histogram.count;
+  const tailShare = STALL.tailMargin * ownShare * (1 - PERCENTILE_SHARES[percentile]);
+  return Math.max(measured, histogram.percentileMs(100 * (1 - tailShare)));
 }
 
 function omittedIn(
