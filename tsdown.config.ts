@@ -78,6 +78,15 @@ const installedLibraryFiles: Rolldown.Plugin = {
   },
 };
 
+/** fdir looks for picomatch in the user's project at run time. Its only caller, tinyglobby, brings a bundled copy and does not need that. */
+const withoutOptionalPicomatch: Rolldown.Plugin = {
+  name: "without-optional-picomatch",
+  transform: {
+    filter: { id: /[\\/]node_modules[\\/]fdir[\\/]/ },
+    handler: (code) => code.replace(/^.*__require(?:\.resolve)?\("picomatch"\);$/gm, ""),
+  },
+};
+
 /** The ES modules of a library can be tree-shaken, and the CommonJS build of jsonc-parser hides its imports from bundlers. */
 const PREFER_ES_MODULES: Rolldown.InputOptions["resolve"] = { mainFields: ["module", "main"] };
 
@@ -146,7 +155,7 @@ const published = defineConfig({
     // Named after their source package, for readable stack traces.
     chunkFileNames: ({ name, moduleIds }) => `${name === "src" ? packageOf(moduleIds.at(-1)) : name}-[hash].js`,
   },
-  plugins: [filesNamedByPlace, structuralClasses, globalStreamType, bundledLicenses],
+  plugins: [filesNamedByPlace, withoutOptionalPicomatch, structuralClasses, globalStreamType, bundledLicenses],
 });
 
 /** The workspace's manifest cannot be published: it exports sources and depends on private packages. */
