@@ -194,7 +194,7 @@ function placementLines({ points, tooCloseToCall }: Sweep): readonly string[] {
   if (tooCloseToCall > 0) {
     const reason = points.slice(1, tooCloseToCall).every((point) => isWithinTableError(point, best))
       ? `are within ${PLACEMENT_ERROR_PERCENT}% in traffic-weighted latency, which the built-in round trips cannot tell apart`
-      : "differ in traffic-weighted latency by no more than chance in so few operations; use a longer duration or more seeds";
+      : "differ in traffic-weighted latency by about as much as chance does in so few operations; use a longer duration or more seeds";
     return [
       `Too close to call: ${tooCloseToCall} ${noun}s ${reason}.`,
       ...described.slice(0, tooCloseToCall).map((text) => `- ${text}`),
