@@ -24,7 +24,7 @@ export function canClaimSucceed(terms: ClaimTerms, answered: Answered): boolean 
   return findClaimObstacle(terms) === null && findMissingPromises(terms, answered).length === 0;
 }
 
-/** Why a claim is refused whoever answers; null if it is not. */
+/** Why a claim is refused even if every datacenter answers; null if it is not. */
 export function findClaimObstacle({ self, members, isPrimaryDown, isLeaseNeeded }: ClaimTerms): string | null {
   if (!members.some(({ datacenter }) => datacenter === self.datacenter)) {
     return `${self.datacenter} is not a member of the cluster`;

@@ -1,4 +1,4 @@
-// Each built-in check must see its failure, whoever makes the calls.
+// Each built-in check must see its failure under kv workloads, under functions and under a script.
 import { mustExist } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
 import { partsOfVersionstamp } from "@kvorum/keyspace";
