@@ -51,6 +51,8 @@ test.for([
       await cluster.clock.advance(quietMs);
       await restart(id, ending);
       expect(await read(id)).toEqual(expected);
+      await restart(id, "stop");
+      expect(await read(id), "after a second restart").toEqual(expected);
       cluster.heal();
       await cluster.clock.advance(3_000);
       expect(await read(id)).toBe("last");

@@ -170,7 +170,7 @@ function createDataParts(wiring: Wiring): DataParts {
     router,
     fullDisk,
     serialLog: new SerialLog(log),
-    readFloor: new ReadFloor(log, { appliedIndex: applier.appliedIndex, wasRolledBack: state.wasRolledBack }),
+    readFloor: new ReadFloor(log, state, applier.appliedIndex),
     rpo: new RpoLedger({ membership, commitTimes }),
     compactor: new Compactor({ ...limits, log, state, capacity, observer, now, onDone: requestTick, onFatal }),
     alarm: new DivergenceAlarm({ self, membership, observer, applied: applier.digest }),

@@ -61,6 +61,11 @@ export const CATCH_UP = {
 export const PROGRESS = {
   /** Without a write before a restart: a voter has recorded its commit index by then. */
   quietMs: 3_000,
+  /** The second restart finds what the first one left. */
+  restartsMax: 2,
+  /** The share of the restarts that follow a write so closely that no voter has recorded its commit. */
+  lateWriteShare: 0.5,
+  lateWriteMs: 800,
   /** For a restarted node to apply its log. */
   replayMs: 500,
   readTimeoutMs: 1_000,

@@ -2,19 +2,16 @@
 //
 // A replica shows only entries that are on its own disk. So a state that has applied the whole log has all that was ever shown here,
 // and may serve without any peer. That does not hold for a log that was lost too: such a replica must first catch up with the leader.
-// Until then a learner records a commit index past the end of its log, so that it still knows this after a restart.
+// Until then a learner records a commit index past the end of its log, so that it still knows this after a restart. For the same reason
+// the state is marked as incomplete for as long as it serves no reads.
 import { createLogIndex, LOG_INDEX_MAX, type LogIndex } from "@kvorum/base";
 import type { LogStore } from "../ports/log-store.ts";
+import type { StateStore } from "../ports/state-store.ts";
 import type { CommittedLog } from "./committed-log.ts";
 import { isMarkedLost } from "./hard-state.ts";
 
 const UNKNOWN = createLogIndex(LOG_INDEX_MAX);
 const NONE = createLogIndex(0);
-
-interface StateAtStart {
-  readonly appliedIndex: LogIndex;
-  readonly wasRolledBack: boolean;
-}
 
 export interface ApplyProgress {
   readonly appliedIndex: LogIndex;
@@ -26,16 +23,18 @@ export interface ApplyProgress {
 
 export class ReadFloor {
   readonly #lastIndexAtStart: LogIndex;
-  #index: LogIndex;
+  readonly #state: StateStore;
+  #index = NONE;
 
-  constructor({ hardState, lastIndex }: Pick<LogStore, "hardState" | "lastIndex">, state: StateAtStart) {
-    const isIntact = state.appliedIndex > 0 && !state.wasRolledBack;
+  constructor({ hardState, lastIndex }: LogStore, state: StateStore, appliedIndex: LogIndex) {
+    const isIntact = appliedIndex > 0 && !state.isIncomplete;
+    this.#state = state;
     this.#lastIndexAtStart = lastIndex;
     if (lastIndex === 0 || isMarkedLost(hardState)) {
-      this.#index = isIntact ? NONE : UNKNOWN;
+      this.#moveTo(isIntact ? NONE : UNKNOWN);
     } else {
       const index = Math.max(hardState.commitIndex, isIntact ? 0 : lastIndex);
-      this.#index = index > state.appliedIndex ? createLogIndex(index) : NONE;
+      this.#moveTo(index > appliedIndex ? createLogIndex(index) : NONE);
     }
   }
 
@@ -49,14 +48,14 @@ export class ReadFloor {
   }
 
   stateEmptied(): void {
-    this.#index = UNKNOWN;
+    this.#moveTo(UNKNOWN);
   }
 
   advance({ appliedIndex, lastIndex, isCaughtUp }: ApplyProgress): void {
     // A new leader reports an old commit index until it has committed an entry of its own.
     const hasOwnLog = appliedIndex > 0 && appliedIndex >= Math.min(this.#lastIndexAtStart, lastIndex);
     if (appliedIndex >= this.#index || (isCaughtUp && hasOwnLog)) {
-      this.#index = NONE;
+      this.#moveTo(NONE);
     }
   }
 
@@ -74,5 +73,12 @@ export class ReadFloor {
     return this.#index <= this.#lastIndexAtStart
       ? "this voter has rebuilt its state after a power failure, and serves no reads until a leader confirms its last entries"
       : `this replica started without data, or had to discard it, and serves no reads until it has caught up with the leader; it has applied ${appliedIndex} entries`;
+  }
+
+  #moveTo(index: LogIndex): void {
+    this.#index = index;
+    if (this.#state.isIncomplete === this.isReached) {
+      this.#state.setIncomplete(!this.isReached);
+    }
   }
 }

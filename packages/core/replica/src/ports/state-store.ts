@@ -57,8 +57,12 @@ export function isStateCorrupt(thrown: unknown): thrown is KvorumError {
 }
 
 export interface StateStore {
-  /** Whether opening it returned to its checkpoint or to an empty state, as after a power failure. */
-  readonly wasRolledBack: boolean;
+  /**
+   * Whether the state may lack entries that it once had. The store sets this when it opens at its checkpoint or empty, as after a
+   * power failure. It survives restarts.
+   */
+  readonly isIncomplete: boolean;
+  setIncomplete(isIncomplete: boolean): void;
   /** Cheap, and up to a second old. @throws KvorumError data_corrupt — a background scrub has found corruption */
   readonly usage: StateUsage;
   /**

@@ -70,6 +70,16 @@ test("data directory: while this process has it open, it is locked", async () =>
   expect(reopened.log.lastIndex).toBe(1);
 });
 
+test("data directory: a state that was rolled back is still incomplete after a clean shutdown", async () => {
+  await using temporary = await createTemporaryDirectory();
+  await writeSomething(temporary.path);
+  await leaveLock(temporary.path, "");
+  for (const stateOrigin of ["lost", "kept"]) {
+    await using stores = await openLmdbStores({ directory: temporary.path, identity: IDENTITY });
+    expect([stores.stateOrigin, stores.state.isIncomplete]).toEqual([stateOrigin, true]);
+  }
+});
+
 test("data directory: a copy of an open one has its own lock, and its unflushed state is not trusted", async () => {
   await using temporary = await createTemporaryDirectory();
   const [original, copy] = [join(temporary.path, "original"), join(temporary.path, "copy")];

@@ -3,12 +3,13 @@
 //   state-<n>       the LMDB environment in use, not flushed: a power failure may tear it
 //   checkpoint-<n>  a flushed copy of it; the log is compacted only up to this copy
 //   state.json      names the current ones, replaced atomically; any others are crash leftovers
+//   incomplete      an empty file, while the state may lack entries that it once had (StateStore.isIncomplete)
 //   damaged         a state and its checkpoint that were both corrupt (damaged-states.ts)
 //
 // Torn writes cannot be detected in the file, so state.json records the boot and the volume in which the state was last
 // known good. After an unclean shutdown with a change of either, or after corruption was found, the checkpoint replaces the state.
-import { existsSync, writeFileSync } from "node:fs";
-import { constants, copyFile, mkdir, readdir, readFile, rm } from "node:fs/promises";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
+import { constants, copyFile, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { assert, codeOf, KvorumError } from "@kvorum/base";
 import { isThisBoot, readBootId, readVolumeId, syncDirectory } from "@kvorum/runtime/platform";
@@ -19,6 +20,7 @@ import { DATA_FILE, isCutShort } from "./data-file.ts";
 export const POINTER_FILE = "state.json";
 /** An empty file in the directory of a state that failed a checksum. */
 const CORRUPT_FILE = "corrupt";
+const INCOMPLETE_FILE = "incomplete";
 const FORMAT_VERSION = 1;
 const NO_BOOT = "none";
 const DIRECTORY_NAME = /^(state|checkpoint)-(\d+)$/;
@@ -92,6 +94,10 @@ export class StateDirectories {
     const isCorrupt = stored !== undefined && isKnownCorrupt(directory, stored, lastEnd);
     const found = stored && (await withUsableCheckpoint(directory, stored, isCorrupt ? isIntact : null));
     const origin = originOf(directory, found, isCorrupt ? "unknown" : lastEnd);
+    if (origin === "restored" || origin === "lost") {
+      // Replacing the pointer flushes the directory.
+      await writeFile(join(directory, INCOMPLETE_FILE), "");
+    }
     const pointer = await preparePointer(directory, found, origin);
     if (found === undefined || pointerText(found) !== pointerText(pointer)) {
       await replaceFile(join(directory, POINTER_FILE), pointerText(pointer));
@@ -108,6 +114,20 @@ export class StateDirectories {
   /** The checkpoint directory; undefined until the first checkpoint. */
   get checkpointDirectory(): string | undefined {
     return this.#pointer.checkpoint === null ? undefined : join(this.#directory, this.#pointer.checkpoint);
+  }
+
+  get isIncomplete(): boolean {
+    return existsSync(join(this.#directory, INCOMPLETE_FILE));
+  }
+
+  /** Needs no flush: a power failure rolls the state back unless the lock has left the same directory, which happens later. */
+  setIncomplete(isIncomplete: boolean): void {
+    const path = join(this.#directory, INCOMPLETE_FILE);
+    if (isIncomplete) {
+      writeFileSync(path, "");
+    } else {
+      rmSync(path, { force: true });
+    }
   }
 
   /** Creates an empty directory for a state or checkpoint. It takes effect only after `replace`. */

@@ -122,8 +122,19 @@ export class LmdbStateStore implements StateStore {
     return new LmdbStateStore(directories, environment, capacity, status);
   }
 
-  get wasRolledBack(): boolean {
-    return this.#directories.origin === "restored" || this.#directories.origin === "lost";
+  get isIncomplete(): boolean {
+    return this.#directories.isIncomplete;
+  }
+
+  setIncomplete(isIncomplete: boolean): void {
+    this.#status.assertUsable();
+    // A killed process loses what is not committed, so the mark stays while a full disk holds changes back.
+    this.#commit();
+    try {
+      this.#directories.setIncomplete(isIncomplete || this.#environment.isHeld);
+    } catch (error) {
+      throw this.#fail(error, "mark the state as complete or incomplete");
+    }
   }
 
   get usage(): StateUsage {

@@ -26,12 +26,8 @@ export class StateFile {
   #installing: StateImage | undefined;
   /** A process has the file open, so its writes are not flushed. */
   #isOpen = false;
-  /** Since it was last opened. */
-  #wasRolledBack = false;
-
-  get wasRolledBack(): boolean {
-    return this.#wasRolledBack;
-  }
+  /** See StateStore.isIncomplete. */
+  isIncomplete = false;
 
   get current(): StateImage {
     return this.#current;
@@ -41,12 +37,11 @@ export class StateFile {
   lose(): void {
     this.#current = EMPTY_IMAGE;
     this.#checkpoint = undefined;
-    this.#wasRolledBack = true;
+    this.isIncomplete = true;
   }
 
   open(): void {
     this.#isOpen = true;
-    this.#wasRolledBack = false;
   }
 
   /** Flushes and closes the state, so that it survives a power failure. */
@@ -82,7 +77,7 @@ export class StateFile {
   copy(): StateFile {
     const copy = new StateFile();
     copy.#install(this.#isOpen ? (this.#checkpoint ?? EMPTY_IMAGE) : this.#current);
-    copy.#wasRolledBack = this.#isOpen || this.#wasRolledBack;
+    copy.isIncomplete = this.#isOpen || this.isIncomplete;
     return copy;
   }
 
@@ -94,7 +89,7 @@ export class StateFile {
     this.#installing = undefined;
     if (this.#isOpen) {
       this.#current = this.#checkpoint ?? EMPTY_IMAGE;
-      this.#wasRolledBack = true;
+      this.isIncomplete = true;
       this.#isOpen = false;
     }
   }

@@ -111,7 +111,6 @@ class MemoryStateInstall implements StateInstall {
 
 export class MemoryStateStore implements StateStore {
   readonly capacity: DirectoryCapacity | undefined;
-  readonly wasRolledBack: boolean;
   readonly #file: StateFile;
   readonly #session: DiskSession;
   readonly #status = new StoreStatus("memory state store");
@@ -127,7 +126,6 @@ export class MemoryStateStore implements StateStore {
     this.capacity = capacity;
     this.#file = file;
     this.#session = session;
-    this.wasRolledBack = file.wasRolledBack;
     file.open();
     this.#tables = { ...file.current };
     this.#writer = {
@@ -139,6 +137,15 @@ export class MemoryStateStore implements StateStore {
       put: (table, key, value) => this.#change(table, key, (tree) => tree.with(key.slice(), value.slice())),
       remove: (table, key) => this.#change(table, key, (tree) => tree.without(key)),
     };
+  }
+
+  get isIncomplete(): boolean {
+    return this.#file.isIncomplete;
+  }
+
+  setIncomplete(isIncomplete: boolean): void {
+    this.#assertUsable();
+    this.#file.isIncomplete = isIncomplete;
   }
 
   /** All tables, as an immutable value. */

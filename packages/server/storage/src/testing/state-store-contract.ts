@@ -25,6 +25,7 @@ export function stateStoreContract(name: string, createHarness: CreateHarness): 
       await using harness = await createHarness();
       await run(await harness.open(), harness);
     });
+  registerIncompleteMark(contract);
   registerTransactions(contract);
   registerFailures(contract);
   registerRanges(contract);
@@ -32,6 +33,19 @@ export function stateStoreContract(name: string, createHarness: CreateHarness): 
   registerInstalls(contract);
   registerRefusals(contract);
   registerModel(name, createHarness);
+}
+
+function registerIncompleteMark(contract: Contract): void {
+  contract("the mark of an incomplete state survives a restart, and so does its removal", async (state, harness) => {
+    let current = state;
+    expect(current.isIncomplete).toBe(false);
+    for (const isIncomplete of [true, false]) {
+      current.setIncomplete(isIncomplete);
+      await current.close();
+      current = await harness.open();
+      expect(current.isIncomplete).toBe(isIncomplete);
+    }
+  });
 }
 
 function registerTransactions(contract: Contract): void {

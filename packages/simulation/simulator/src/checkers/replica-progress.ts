@@ -15,6 +15,7 @@ import type { SimulatedWorld } from "../world/world.ts";
 import { LARGE_WRITE } from "./catch-up-rate.ts";
 
 const NO_KEYS = { start: encodeKey(["progress"]), end: encodeKey(["progress", 0]), limit: 1, reverse: false };
+const ENDINGS = ["stop", "kill"] as const;
 const FAULTS = ["pause", "pause", "change-leader", "change-leader", "stop", "kill", "partition"] as const;
 
 /** A node that restarts while it is cut off serves eventual reads, from no earlier state. Precondition: the replicas agree. */
@@ -24,29 +25,37 @@ export async function checkRestartInPartition(world: SimulatedWorld, random: Prn
     random,
     cluster.datacenters.filter(({ isLost }) => !isLost),
   );
-  const ending = drawOne(random, ["stop", "kill"] as const);
+  const endings = Array.from({ length: random.integer(1, PROGRESS.restartsMax) }, () => drawOne(random, ENDINGS));
+  const restarts = endings.join(" and a ");
   const quietIndex = node.status?.lastIndex;
   await time.advance(PROGRESS.quietMs);
+  if (random.float() < PROGRESS.lateWriteShare) {
+    node.replica?.submit(LARGE_WRITE, { clientRegion: node.region }, () => undefined);
+    await time.advance(PROGRESS.lateWriteMs);
+  }
   const link = { from: node.id, to: null, bothWays: true };
   cluster.network.change({ changes: [{ ...link, partitioned: true }] });
   const before = indexOf(await read(node, { level: "eventual" }));
   // After a power failure, a voter cannot know whether its latest entries were committed, nor a recovering disk what it lacks.
   const isUnsure =
-    node.status?.lastIndex !== quietIndex || node.readDisk()?.log.hardState.commitIndex === LOG_INDEX_MAX;
-  world.record("fault", `${ending} in a partition`, node.id);
-  await node[ending]();
-  await node.start();
-  await time.advance(PROGRESS.replayMs);
+    (node.status?.role !== "learner" && node.status?.lastIndex !== quietIndex) ||
+    node.readDisk()?.log.hardState.commitIndex === LOG_INDEX_MAX;
+  world.record("fault", `a ${restarts} in a partition`, node.id);
+  for (const ending of endings) {
+    await node[ending]();
+    await node.start();
+    await time.advance(PROGRESS.replayMs);
+  }
   const outcome = await read(node, { level: "eventual" });
   cluster.network.change({ healAll: true });
   cluster.network.breakConnections(link);
   const after = indexOf(outcome);
-  if (before === null || (after === null && ending === "kill" && isUnsure)) {
+  if (before === null || (after === null && endings.includes("kill") && isUnsure)) {
     return [];
   }
   probes.hit("restart_in_partition_checked");
   const found = after === null ? describeOutcome(outcome) : `index ${after}`;
-  const message = `${node.id} served index ${before} before a ${ending} inside a partition; after its restart an eventual read gave ${found}`;
+  const message = `${node.id} served index ${before} before a ${restarts} inside a partition; after its restart an eventual read gave ${found}`;
   return after !== null && after >= before
     ? []
     : [{ judge: after === null ? "local-reads" : "monotonic-replica", message }];
