@@ -10,7 +10,6 @@ import type { Toolbox } from "./toolbox.ts";
 
 /** The user `nobody`. */
 const ORDINARY_UID = 65_534;
-const ATTEMPTS_MAX = 3;
 
 export class UserProject implements AsyncDisposable {
   /** Holds the checkouts, and the user's home directory. */
@@ -108,16 +107,9 @@ export class UserProject implements AsyncDisposable {
     return this.#cleanup.use(new Terminal(directory, { environment, user: this.user }));
   }
 
-  /** Follows the remedy of a kvorum command that asks to be run again. */
   async run(script: string, place: Place = {}): Promise<Finished> {
-    const terminal = await this.open(place);
-    for (let attempt = 1; ; attempt++) {
-      const job = terminal.start(script);
-      const exitCode = await job.exitCode;
-      if (attempt === ATTEMPTS_MAX || !job.output.includes("the machine may be overloaded: try again")) {
-        return { exitCode, output: job.output };
-      }
-    }
+    const job = (await this.open(place)).start(script);
+    return { exitCode: await job.exitCode, output: job.output };
   }
 
   async mustRun(script: string, place: Place = {}): Promise<string> {
