@@ -104,6 +104,10 @@ test("readConfig: errors name the setting and its source", () => {
   expect(
     messageOf(() => readConfig(["--config", write({ ...settings, peers: settings.peers.slice(1) })], {})),
   ).toContain("local-a");
+  const peers = [...settings.peers, { ...settings.peers[0], datacenter: "removed" }];
+  expect(messageOf(() => readConfig(["--config", write({ ...settings, peers })], {}))).toContain(
+    "peers lists removed, but the topology does not",
+  );
   expect(messageOf(() => readConfig(["--config", write({ ...settings, topology: "absent.yaml" })], {}))).toContain(
     "absent.yaml",
   );

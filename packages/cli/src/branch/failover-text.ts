@@ -34,7 +34,7 @@ function formatPause({ fromRegion, toRegion, forced, pauseMs, silenceMs }: Failo
   const took = `${formatSeconds(pauseMs)} from the command to the next acknowledged write`;
   return silenceMs === null || fromRegion === toRegion
     ? took
-    : `${fromRegion} had been unresponsive for ${formatSeconds(silenceMs)}; ${took}`;
+    : `no leader in ${fromRegion} had been heard for ${formatSeconds(silenceMs)}; ${took}`;
 }
 
 /** Next steps for when the old region is back. */

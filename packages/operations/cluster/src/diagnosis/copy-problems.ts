@@ -116,11 +116,11 @@ function votersWithoutData(nodes: readonly ClusterNodeStatus[], context: Command
   }
   const found =
     2 * lost.length > voters.length && !lost.includes(survivor)
-      ? `${namesOf(lost).join(", ")} have lost their disks`
-      : `${voters.join(", ")} lack committed writes, as after the rollback or loss of disks`;
+      ? `${namesOf(lost).join(", ")} ${lost.length === 1 ? "has lost its disk" : "have lost their disks"}`
+      : `${voters.join(", ")} ${voters.length === 1 ? "lacks" : "lack"} committed writes, as after the rollback or loss of disks`;
   return {
     verdict: "bad",
-    detail: `the voters ${found}, and ${survivor.datacenter} has the newest copy that responds`,
+    detail: `the ${voters.length === 1 ? "voter" : "voters"} ${found}, and ${survivor.datacenter} has the newest copy that responds`,
     remedy: findTakeoverAdvice(nodes, context) ?? "bring back the other members, and run doctor again",
   };
 }

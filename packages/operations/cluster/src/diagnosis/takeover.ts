@@ -132,7 +132,7 @@ export function describeTakeover(takeover: Takeover, { clusterFlag, isOnHosts = 
     const unlist =
       silent === ""
         ? ""
-        : `take ${silent} out of the cluster file and the topology for good, since they would serve their old data as a second cluster; `;
+        : `take ${silent} out of the cluster file and every host's topology and peers for good, since they would serve their old data as a second cluster; `;
     return (
       `${cause}, so restore the newest copy. ${loss}, and those that ${takeover.source} has not applied. ` +
       `Save it with kvorum backup last-copy.backup --datacenter ${takeover.source}${clusterFlag}; ${unlist}` +

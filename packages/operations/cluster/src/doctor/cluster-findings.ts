@@ -149,7 +149,7 @@ function catchUpAdvice(name: string, statuses: readonly NodeStatus[]): string {
     .filter((it) => !members.includes(it));
   return former.length === 0
     ? "check its links to the leader"
-    : `remove ${former.join(", ")} from the cluster file and the topology, and restart it`;
+    : `remove ${former.join(", ")} from the cluster file and from its topology and peers, and restart it`;
 }
 
 /** A node takes only addresses from its settings, so an edit that was meant to change the cluster has had no effect. */
