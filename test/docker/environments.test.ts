@@ -53,6 +53,16 @@ for (const [index, environment] of drawEnvironments(Number(process.env.PROPERTY_
     const observeCopy = await addFilesAndCopy(project, offsetOf(1));
     const [filesBefore, copyBefore] = [digestsOf(project), await observeCopy()];
 
+    const editAsUser = async (script: string): Promise<void> => {
+      const unedited = digestsOf(project);
+      await project.mustRun(script);
+      for (const [path, digest] of digestsOf(project)) {
+        if (digest !== unedited.get(path)) {
+          filesBefore.set(path, digest);
+        }
+      }
+    };
+
     // A part that fails does not hide what the later ones would find.
     const failures: Error[] = [];
     const attempt = (part: string, run: () => Promise<unknown>) =>
@@ -62,7 +72,7 @@ for (const [index, environment] of drawEnvironments(Number(process.env.PROPERTY_
     await attempt("Compose", async () => {
       address = await composeUp(project, commands);
     });
-    await attempt("script", () => measureLag(project));
+    await attempt("script", () => measureLag(project, editAsUser));
     await attempt("SDK", async () => address === undefined || (await useSdk(project, address)));
     await attempt("fault", async () => {
       await project.mustRun(`kvorum fault kill ${LEARNER} --cluster compose`);
@@ -119,11 +129,12 @@ async function startCopy(project: UserProject, portOffset: number): Promise<() =
   const script = `docker inspect --format '{{.Id}} {{.State.Status}} {{.State.StartedAt}}' $(${compose} ps --all --quiet)
     kvorum export - --cluster compose 2> /dev/null | grep '"key"'; kvorum export - 2> /dev/null | grep '"key"'`;
   await project.mustRun(script, { directory });
-  return async () => (await project.run(script, { directory })).output;
+  // The user has exported COMPOSE_PROJECT_NAME only in the terminals of the first checkout.
+  return async () => (await project.run(`unset COMPOSE_PROJECT_NAME COMPOSE_FILE\n${script}`, { directory })).output;
 }
 
 /** Of the files in the checkout and the home directory, apart from IGNORED. */
-function digestsOf({ checkout, sandbox }: UserProject): ReadonlyMap<string, string> {
+function digestsOf({ checkout, sandbox }: UserProject): Map<string, string> {
   const walk = (path: string): readonly (readonly [string, string])[] => {
     const stats = lstatSync(path);
     if (stats.isDirectory() && !IGNORED.test(path)) {

@@ -71,12 +71,6 @@ export class UserProject implements AsyncDisposable {
     );
   }
 
-  /** What `scenario new` asks for if tsc would not find them. */
-  async addNodeTypes(): Promise<void> {
-    const add = { npm: "npm install", pnpm: "pnpm add", deno: "deno add --npm" }[this.environment.installer];
-    await this.mustRun(`${add} -D @types/node; sed -i 's/"types": \\[\\]/"types": ["node"]/' tsconfig.json`);
-  }
-
   /** A new terminal of the user. It is closed with the project. */
   async open({ directory = this.directory, node = this.environment.node }: Place = {}): Promise<Terminal> {
     const cache = this.toolbox.cacheOf(this.user);
