@@ -53,16 +53,6 @@ for (const [index, environment] of drawEnvironments(Number(process.env.PROPERTY_
     const observeCopy = await addFilesAndCopy(project, offsetOf(1));
     const [filesBefore, copyBefore] = [digestsOf(project), await observeCopy()];
 
-    const editAsUser = async (script: string): Promise<void> => {
-      const unedited = digestsOf(project);
-      await project.mustRun(script);
-      for (const [path, digest] of digestsOf(project)) {
-        if (digest !== unedited.get(path)) {
-          filesBefore.set(path, digest);
-        }
-      }
-    };
-
     // A part that fails does not hide what the later ones would find.
     const failures: Error[] = [];
     const attempt = (part: string, run: () => Promise<unknown>) =>
@@ -72,7 +62,7 @@ for (const [index, environment] of drawEnvironments(Number(process.env.PROPERTY_
     await attempt("Compose", async () => {
       address = await composeUp(project, commands);
     });
-    await attempt("script", () => measureLag(project, editAsUser));
+    await attempt("script", () => measureLag(project));
     await attempt("SDK", async () => address === undefined || (await useSdk(project, address)));
     await attempt("fault", async () => {
       await project.mustRun(`kvorum fault kill ${LEARNER} --cluster compose`);
@@ -134,7 +124,7 @@ async function startCopy(project: UserProject, portOffset: number): Promise<() =
 }
 
 /** Of the files in the checkout and the home directory, apart from IGNORED. */
-function digestsOf({ checkout, sandbox }: UserProject): Map<string, string> {
+function digestsOf({ checkout, sandbox }: UserProject): ReadonlyMap<string, string> {
   const walk = (path: string): readonly (readonly [string, string])[] => {
     const stats = lstatSync(path);
     if (stats.isDirectory() && !IGNORED.test(path)) {

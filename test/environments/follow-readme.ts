@@ -91,11 +91,8 @@ export async function composeUp(project: UserProject, { print, compose, up }: Co
   return /^ap-south-1 +(\S+)/m.exec(output)?.[1] ?? "";
 }
 
-/**
- * The script must also pass tsc, after the changes that `scenario new` asks for.
- * @param edit runs a command by which the user changes the project's files
- */
-export async function measureLag(project: UserProject, edit: (script: string) => Promise<void>): Promise<void> {
+/** The script must also pass tsc, after the change that `scenario new` asks for. */
+export async function measureLag(project: UserProject): Promise<void> {
   const [create, run] = commandsUnder(project, "Measure replication lag with a script");
   const created = await project.mustRun(create?.command ?? "false");
   let { command = "false", sample = "" } = run ?? {};
@@ -104,10 +101,6 @@ export async function measureLag(project: UserProject, edit: (script: string) =>
     if (rename !== undefined) {
       await project.mustRun(rename);
       command = command.replace(`${from}`, `${to}`);
-    }
-    if (created.includes("install @types/node")) {
-      const add = { npm: "npm install", pnpm: "pnpm add", deno: "deno add --npm" }[project.environment.installer];
-      await edit(`${add} -D @types/node; sed -i 's/"types": \\[\\]/"types": ["node"]/' tsconfig.json`);
     }
   }
   let result = await project.run(command);

@@ -7,8 +7,8 @@ import { shownPath } from "@kvorum/scenario/loading";
 
 /** One line each; none if the project is ready. */
 export function notesOnScript(file: string): readonly string[] {
-  const findAbove = (...path: readonly string[]): string | undefined => findUpwards(dirname(file), join(...path));
-  const hasTsconfig = findAbove("tsconfig.json") !== undefined;
+  const directory = dirname(file);
+  const hasTsconfig = findUpwards(directory, "tsconfig.json") !== undefined;
   const shown = shownPath(file);
   const notes: string[] = [];
   if (module.registerHooks === undefined) {
@@ -17,12 +17,9 @@ export function notesOnScript(file: string): readonly string[] {
     );
   }
   // Setting "type": "module" would also satisfy tsc, but change how the project's own files are loaded.
-  if (hasTsconfig && extname(file) === ".ts" && isCommonJs(findAbove("package.json"))) {
+  if (hasTsconfig && extname(file) === ".ts" && isCommonJs(findUpwards(directory, "package.json"))) {
     const rename = `mv ${shellWord(shown)} ${shellWord(shown.replace(/ts$/, "mts"))}`;
     notes.push(`this project is CommonJS; if tsc rejects the script's imports, make it an ES module: ${rename}`);
-  }
-  if (hasTsconfig && findAbove("node_modules", "@types", "node") === undefined) {
-    notes.push('tsc needs the types of Node: install @types/node, and add "node" to "types" in tsconfig.json');
   }
   return notes;
 }
