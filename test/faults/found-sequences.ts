@@ -65,7 +65,7 @@ export const FOUND_SEQUENCES: readonly FoundSequence[] = [
   },
   {
     name: "a node in an epoch whose only voter was wiped",
-    remedy: "remedy_wipe",
+    remedy: "remedy_force_primary_down",
     seed: 371563,
     names: "a1 a2 a3 b1",
     script: "kill a1,a2,a3 7000; force-primary-down b1 7000; start a1 40; wipe b1 40; isolate b1 400",
@@ -141,5 +141,22 @@ export const FOUND_SEQUENCES: readonly FoundSequence[] = [
     isIdle: true,
     startsHostsLast: false,
     settings: { regionLeaseMs: 10000, checkpointIntervalMsMin: 1000, snapshotChunkBytes: 512 },
+  },
+  {
+    name: "an unfinished failover that the serving leader's members make impossible",
+    remedy: "remedy_wipe",
+    seed: 951232,
+    names: "a1 a2 a3 b1 b2 b3 c1",
+    script: "isolate a1,a2,a3 2000; force-primary-down b2 40; lose a2,a3,b1,b2,b3 13000; replace a2,a3,b1,b2 400",
+    isIdle: true,
+    startsHostsLast: false,
+    settings: { regionLeaseMs: 0 },
+  },
+  {
+    name: "a disk that returns to its state from before a restore",
+    remedy: "remedy_restore",
+    seed: 951458,
+    names: "a1 b1",
+    script: "archive a1 7000; copy-disk a1 7000; restore a1 7000; roll-back a1 7000",
   },
 ];

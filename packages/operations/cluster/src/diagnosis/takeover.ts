@@ -6,7 +6,7 @@ import { canClaimSucceed, findLeader } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
 import { VOTERS_TO_LOSE_ONE_MIN } from "../limits.ts";
 import { findNewest } from "../operator/find-newest.ts";
-import { claimCandidates } from "../operator/forced-failover.ts";
+import { claimCandidates, findServingLeader, findWhyNotViable, needsForce } from "../operator/forced-failover.ts";
 import { lacksLeaseMajority } from "../operator/member-lists.ts";
 import type { CommandContext } from "./situation.ts";
 
@@ -75,6 +75,7 @@ function planFailover(
         )),
   );
   const isMajorityDown = lacksLeaseMajority(newest, responding);
+  const serving = findServingLeader(nodes);
   const canSucceed = (region: Region, isPrimaryDown: boolean): boolean => {
     const [self] = claimCandidates(promising, region);
     if (self === undefined) {
@@ -83,6 +84,13 @@ function planFailover(
     const answered = new Set(
       promising.map(({ datacenter }) => datacenter).filter((name) => reaches(self.datacenter, name)),
     );
+    if (serving !== undefined) {
+      const isNeeded =
+        !reaches(self.datacenter, serving.datacenter) || needsForce(nodes, region, Number.POSITIVE_INFINITY);
+      if (!isNeeded || findWhyNotViable({ claimant: self, statuses: nodes, isPrimaryDown }, [...answered]) !== null) {
+        return false;
+      }
+    }
     return canClaimSucceed(
       { self, members, isPrimaryDown, isMajorityDown, isLeaseNeeded: !context.needsPrimaryDown },
       answered,

@@ -3,6 +3,7 @@
 import type { DatacenterId, Region } from "@kvorum/base";
 import { findLeader } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
+import { findServingLeader } from "../operator/forced-failover.ts";
 import { replaceDiskAdvice } from "./replace-disk.ts";
 import type { CommandContext } from "./situation.ts";
 import { describeTakeover, planTakeover } from "./takeover.ts";
@@ -56,7 +57,7 @@ export function describeUnfinishedFailover({ epoch, frozen }: UnfinishedFailover
 }
 
 export function finishFailoverAdvice(
-  { toRegion, leftoverAdvice, silentClaimant }: UnfinishedFailover,
+  { toRegion, frozen, leftoverAdvice, silentClaimant }: UnfinishedFailover,
   nodes: readonly ClusterNodeStatus[],
   context: CommandContext,
 ): string {
@@ -68,6 +69,9 @@ export function finishFailoverAdvice(
     silentClaimant === null
       ? "unless it is still running"
       : `${silentClaimant} claimed that epoch and may have begun it: bring it back first. Only if it is lost, with the writes that only it has`;
+  if (takeover.kind === "restore" && findServingLeader(nodes) !== undefined) {
+    return `${condition}, give it up, since it cannot succeed and the leader serves: ${replaceDiskAdvice(frozen, nodes)}`;
+  }
   const step = takeover.kind === "restore" ? ", and if the missing datacenters do not return" : ", finish it";
   return `${condition}${step}: ${describeTakeover(takeover, context)}`;
 }

@@ -111,8 +111,7 @@ async function statusesOfLostPrimary(
     if (
       mayBeServing ||
       (serving === undefined && operator.reachesAllRunning) ||
-      isCutOff(statuses, toRegion, unknownAgeMs) ||
-      hasUnfinishedClaim(statuses, toRegion)
+      needsForce(statuses, toRegion, unknownAgeMs)
     ) {
       return statuses;
     }
@@ -128,6 +127,11 @@ async function statusesOfLostPrimary(
     }
     await clock.sleepUntil(clock.nowMs() + POLL_INTERVAL_MS, signal);
   }
+}
+
+/** Whether a planned failover to the region is impossible. @param unknownAgeMs assumed for a node that does not know its age */
+export function needsForce(statuses: readonly ClusterNodeStatus[], region: Region, unknownAgeMs: number): boolean {
+  return isCutOff(statuses, region, unknownAgeMs) || hasUnfinishedClaim(statuses, region);
 }
 
 /** Nodes that have promised an epoch, in this region or to it, stay out of the cluster until a forced failover is finished. */
@@ -211,44 +215,54 @@ async function requireData(
   }
 }
 
-/**
- * Fences and promises are permanent. So a claim must not stop a leader that serves unless its own epoch can then begin and serve.
- * @throws KvorumError expectation_failed
- */
-async function requireViableClaim(
-  operator: FailoverOperator,
-  {
-    claimant,
-    statuses,
-    isPrimaryDown,
-  }: Pick<Claim, "claimant" | "isPrimaryDown"> & { readonly statuses: readonly ClusterNodeStatus[] },
-): Promise<void> {
-  const serving = findLeader(statuses.filter(isServing));
+interface ClaimAttempt extends Pick<Claim, "claimant" | "isPrimaryDown"> {
+  readonly statuses: readonly ClusterNodeStatus[];
+}
+
+/** @throws KvorumError expectation_failed */
+async function requireViableClaim(operator: FailoverOperator, attempt: ClaimAttempt): Promise<void> {
+  const { claimant, statuses, isPrimaryDown } = attempt;
+  const serving = findServingLeader(statuses);
   if (serving === undefined) {
     return;
   }
-  const refuse = (why: string): KvorumError =>
-    new KvorumError(
+  const why = findWhyNotViable(attempt, isPrimaryDown ? await operator.reachedFrom(claimant.datacenter) : []);
+  if (why !== null) {
+    throw new KvorumError(
       "expectation_failed",
       `begin an epoch in ${claimant.region}: ${serving.datacenter} still serves, and ${claimant.datacenter} ${why}`,
       {
         remedy: `nothing was changed; restore the links of ${claimant.region} and let it catch up, or stop ${serving.region} first`,
       },
     );
+  }
+}
+
+export function findServingLeader(statuses: readonly ClusterNodeStatus[]): ClusterNodeStatus | undefined {
+  return findLeader(statuses.filter(isServing));
+}
+
+/**
+ * Fences and promises are permanent. So a claim must not stop a leader that serves unless its own epoch can then begin and serve.
+ * @param reached the other datacenters that the claimant reaches
+ * @returns null if it can
+ */
+export function findWhyNotViable(
+  { claimant, statuses, isPrimaryDown }: ClaimAttempt,
+  reached: readonly DatacenterId[],
+): string | null {
   if (claimant.lastIndex === 0 || findOtherMemberLists(statuses).includes(claimant.datacenter)) {
-    throw refuse("has not received the current members");
+    return "has not received the current members";
   }
+  const withData = [claimant.datacenter, ...reached].filter((name) =>
+    statuses.some(({ datacenter, lastIndex }) => datacenter === name && lastIndex > 0),
+  );
+  const siblings = claimant.members.filter(({ region }) => region === claimant.region);
+  const missing = siblings.filter(({ datacenter }) => !withData.includes(datacenter));
+  const areTooFew =
+    (missing.length > 0 && 2 * missing.length >= siblings.length) || lacksLeaseMajority(claimant, withData);
   // Without the assertion, the claim's own probe finds the missing datacenters before anything is promised.
-  if (isPrimaryDown) {
-    const reached = [claimant.datacenter, ...(await operator.reachedFrom(claimant.datacenter))].filter((name) =>
-      statuses.some(({ datacenter, lastIndex }) => datacenter === name && lastIndex > 0),
-    );
-    const siblings = claimant.members.filter(({ region }) => region === claimant.region);
-    const missing = siblings.filter(({ datacenter }) => !reached.includes(datacenter));
-    if ((missing.length > 0 && 2 * missing.length >= siblings.length) || lacksLeaseMajority(claimant, reached)) {
-      throw refuse("reaches too few datacenters to take over");
-    }
-  }
+  return isPrimaryDown && areTooFew ? "reaches too few datacenters to take over" : null;
 }
 
 /** A commit is on a majority of the voters. If a majority lacks one, their disks are no evidence of what was acknowledged. */

@@ -41,7 +41,7 @@ const PHRASES: readonly (readonly [RegExp, RepairStep["kind"]])[] = [
   [/kvorum datacenter add (\w+)/, "add"],
   [/if that host is lost for good.*kvorum datacenter remove NAME --force/, "remove-if-lost"],
   [/kvorum backup last-copy.backup --datacenter (\w+)/, "backup"],
-  [/kvorum restore last-copy.backup/, "restore"],
+  [/kvorum restore last-copy.backup|from the same run of kvorum restore/, "restore"],
 ];
 
 /** The steps of a finding's remedy, in the order of its text. @param listed the datacenters that the operator has had */
