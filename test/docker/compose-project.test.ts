@@ -1,6 +1,6 @@
 // Which containers `--cluster compose` addresses, when several directories use one engine. environments.test.ts follows the manual in them.
 import { execFile } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
@@ -58,6 +58,16 @@ test.for([
     expect(refused).toEqual({ exitCode: 3, output: expect.stringContaining(message) });
   }
   expect(await mustRun(running, "kvorum status --cluster compose")).toContain("1 of 1 datacenters up");
+});
+
+test("compose: after the directory is renamed, the printed remedy leads to the same cluster", async () => {
+  const renamed = join(root, "first", "renamed");
+  renameSync(running, renamed);
+  onTestFinished(() => renameSync(renamed, running));
+  const refused = await shell(renamed, "kvorum status --cluster compose");
+  expect(refused).toEqual({ exitCode: 3, output: expect.stringContaining(`docker stop ${NAME}-a-1`) });
+  const setting = /set (COMPOSE_PROJECT_NAME=\S+) in .env/.exec(refused.output)?.[1];
+  expect(await mustRun(renamed, `${setting} kvorum status --cluster compose`)).toContain("1 of 1 datacenters up");
 });
 
 test("compose: the token is that of .env, and the ports are the container's, whatever the file says now", async () => {

@@ -4,7 +4,7 @@ import { existsSync, realpathSync } from "node:fs";
 import { delimiter, sep } from "node:path";
 import { KvorumError, shellWord } from "@kvorum/base";
 import type { DatacenterRecord } from "../cluster-record.ts";
-import { CONTAINER_PORTS } from "./compose-file.ts";
+import { CONTAINER_PORTS, PORT_OFFSET_MAX } from "./compose-file.ts";
 import { type ComposeModel, hostOf, type PublishedPort } from "./compose-model.ts";
 import { askDocker } from "./docker.ts";
 
@@ -32,7 +32,8 @@ const COLUMNS = [
 ];
 const PUBLISHED_PORT = /([^\s,]*):(\d+)->(\d+)\/tcp/g;
 const DATACENTER_COMMAND = /entrypoint\.mjs(?: datacenter\b|"?$)/;
-const MOVE_PORTS = "print this directory's file again with kvorum compose --port-offset 10000";
+/** A project's gRPC and HTTP ports are 1,000 apart, so offsets that differ by this much never collide. */
+const PORT_OFFSET_STEP = 10_000;
 
 /**
  * A running container's own ports take precedence over the file, which may have changed since. Without an engine, nothing is verified.
@@ -48,10 +49,10 @@ export function findAddresses(
   const directories = [startDirectory, model.directory].map(realPathOf);
   const own = containers.filter(({ project, service }) => project === model.project && datacenters.includes(service));
   for (const container of own) {
-    requireOwnContainer(container, model, directories);
+    requireOwnContainer(container, { model, directories, containers });
   }
   if (own.length === 0) {
-    requireNoOtherProject(containers, model, directories);
+    requireNoOtherProject({ model, directories, containers });
   }
   const others = containers.filter((container) => !own.includes(container));
   return new Map(
@@ -65,8 +66,15 @@ export function findAddresses(
   );
 }
 
+interface Surroundings {
+  readonly model: ComposeModel;
+  /** The current directory, and that of the Compose file. */
+  readonly directories: readonly string[];
+  readonly containers: readonly Container[];
+}
+
 /** Compose gives two directories of the same name the same project, and a service of the application may have a datacenter's name. */
-function requireOwnContainer(container: Container, model: ComposeModel, directories: readonly string[]): void {
+function requireOwnContainer(container: Container, { model, directories, containers }: Surroundings): void {
   const { name, project, directory, isDatacenter } = container;
   if (!isDatacenter) {
     throw new KvorumError(
@@ -85,18 +93,14 @@ function requireOwnContainer(container: Container, model: ComposeModel, director
       `the Compose project ${project} was started in another directory, ${directory}`,
       {
         remedy: `to use that cluster, run the command there
-to start another one here, set COMPOSE_PROJECT_NAME in .env, and ${MOVE_PORTS}`,
+to start another one here, set COMPOSE_PROJECT_NAME in .env, and ${movePortsAdvice(containers)}`,
       },
     );
   }
 }
 
 /** Compose does not remember the options of an earlier call, such as `-p`. */
-function requireNoOtherProject(
-  containers: readonly Container[],
-  model: ComposeModel,
-  directories: readonly string[],
-): void {
+function requireNoOtherProject({ model, directories, containers }: Surroundings): void {
   const started = containers.filter(
     ({ project, service, directory, isDatacenter }) =>
       isDatacenter && service !== "single" && project !== model.project && directories.includes(realPathOf(directory)),
@@ -146,10 +150,29 @@ function mustFindPort(
     throw new KvorumError(
       "cluster_not_found",
       `${datacenter} of the Compose project ${model.project} is not running, and its port ${port.published} belongs to container ${holder.name}${origin}`,
-      { remedy: `stop that container, or ${MOVE_PORTS}\nthen: ${model.command} up -d --wait` },
+      { remedy: takenPortAdvice(holder, others, model) },
     );
   }
   return port;
+}
+
+function takenPortAdvice(holder: Container, others: readonly Container[], { command }: ComposeModel): string {
+  const { project, directory, isDatacenter } = holder;
+  const cluster = others.filter((it) => it.project === project && it.isDatacenter && it.ports.length > 0);
+  const isOfCluster = isDatacenter && project !== "";
+  const names = (isOfCluster ? cluster : [holder]).map(({ name }) => name).join(" ");
+  const startNew = `docker stop ${names}, or ${movePortsAdvice(others)}\nthen: ${command} up -d --wait`;
+  return isOfCluster && !existsSync(directory)
+    ? `if that is this directory's former name, keep the cluster and its data: set COMPOSE_PROJECT_NAME=${project} in .env\nelse: ${startNew}`
+    : startNew;
+}
+
+function movePortsAdvice(containers: readonly Container[]): string {
+  const ports = containers.flatMap((it) => it.ports.map(({ published }) => published - CONTAINER_PORTS.grpcPort));
+  const free = Array.from({ length: PORT_OFFSET_MAX / PORT_OFFSET_STEP }, (_, i) => (i + 1) * PORT_OFFSET_STEP).find(
+    (offset) => ports.every((port) => port < offset || port >= offset + PORT_OFFSET_STEP),
+  );
+  return `print this directory's file again, with the same --topology and ${free === undefined ? "another --port-offset" : `--port-offset ${free}`}`;
 }
 
 /** All of the engine's, running or not; none if no engine answers. */
