@@ -153,7 +153,9 @@ test("package: the TypeScript samples of the manual compile", async () => {
 test("package: publint and are-the-types-wrong find nothing", async () => {
   const bin = join(REPOSITORY_DIRECTORY, "node_modules", ".bin");
   expect(await tools.run([join(bin, "publint"), "--strict", packed])).toMatchObject({ exitCode: 0 });
-  expect(await tools.run([join(bin, "attw"), "--profile", "esm-only", packed])).toMatchObject({ exitCode: 0 });
+  expect(await tools.run([join(bin, "attw"), packed, "--ignore-rules", "cjs-resolves-to-esm"])).toMatchObject({
+    exitCode: 0,
+  });
 });
 
 test.for(["20", "26"])(
