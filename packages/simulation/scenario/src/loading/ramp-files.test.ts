@@ -71,7 +71,10 @@ test.for([
   ["t,v\n2026-02-28,1\n2026-02-30,2\n", /row 3, column 1/],
   ["t,v\n2026-05-04,1\n2026-05-05,-2\n", /row 3, column 2: expected a number of at least 0/],
   ["t,v\n04/05/2026 10:00,1\n04/05/2026 10:05,2\n", /may have the day or the month first/],
-  ["t;v\n2026-05-04;1.200\n2026-05-05;900\n", /"1.200" may have a thousands separator/],
+  ["t;v\n2026-05-04;1.234\n2026-05-05;900\n", /"1.234" may have a thousands separator/],
+  ["t,v\n2026-05-04,900\n2026-05-05,1.234\n", /row 3, column 2: "1.234" may have a thousands separator/],
+  ["t,v\n2026-05-04 18:00:00,1.200\n2026-05-04 18:01:00,2.253\n", /"1.200" may have a thousands separator/],
+  ["t,v\n2026-05-04,12.000\n2026-05-05,1500\n", /"12.000" may have a thousands separator/],
   ["t,v\n2026-05-04,900\n2026-05-05,1,200\n", /row 3, column 3: expected 2 cells/],
   ["t;v\n2026-05-04;1,5\n2026-05-05;2.5\n", /row 3, column 2: "2.5" is not a number with ","/],
   ['t,v,note\n2026-05-04,1,\n2026-05-05,2,"a\n2026-05-06,3,\n', /row 3, column 3: this cell continues/],
@@ -96,6 +99,40 @@ test.for([
 ] as const)("readRateTable: reads Grafana's %j", ([cells, first]) => {
   const { rows } = readRateTable(csvOf(cells.map((cell) => `"${cell}"`)), "t.csv", undefined);
   expect(rows.map(({ value }) => value)).toEqual([first, 900]);
+});
+
+test.for([
+  [
+    ["950", "1.200", "2.253"],
+    [950, 1_200, 2_253],
+  ],
+  [
+    ["1.200", "0.950"],
+    [1.2, 0.95],
+  ],
+  [
+    ["1.234", "1500"],
+    [1.234, 1_500],
+  ],
+  [
+    ["1.200 K", "950"],
+    [1_200, 950],
+  ],
+] as const)(
+  "readRateTable: the rows %j decide the decimal mark, with either mark and any delimiter",
+  ([cells, values]) => {
+    for (const mark of [".", ","]) {
+      for (const delimiter of [",", ";", "\t"]) {
+        const lines = cells.map((cell, i) => `2026-05-04 18:0${i}:00${delimiter}"${cell.replace(".", mark)}"\n`);
+        expect(readRateTable(lines.join(""), "t.csv", undefined).rows.map(({ value }) => value)).toEqual(values);
+      }
+    }
+  },
+);
+
+test("readRateTable: a program's three decimals in every row are read, if its times are unformatted too", () => {
+  const { rows } = readRateTable(csvOf(["1.200", "12.345", "0"]), "t.csv", undefined);
+  expect(rows.map(({ value }) => value)).toEqual([1.2, 12.345, 0]);
 });
 
 test("a ramp from a file: a repeated hour is refused only if the run replays it", async () => {

@@ -29,6 +29,8 @@ const PREFIXES: Readonly<Record<string, number>> = { k: 1e3, K: 1e3, M: 1e6, Mil
 const TIME_HEADING = /time|date|label|^id$|^ts$/i;
 /** A time since the epoch as a spreadsheet saves it, such as 1.77789E+12. */
 const ROUNDED_TIME = /^1[.,]\d+E\+(09|12)$/i;
+/** A time since the epoch, or in ISO 8601 with its T. An export that formats numbers for a locale formats its times too. */
+const MACHINE_TIME = /^[\d.]{10,}$|\dT\d/;
 const TIME_EXAMPLES = "2026-05-04T18:30:00Z, 2026-05-04 18:30, or seconds or ms since the epoch";
 
 /**
@@ -45,7 +47,8 @@ export function readRateTable(text: string, fileName: string, wanted: string | n
   const column = chooseColumn({ rows, header, body, timeColumn }, wanted, fail);
   const cellsOf = (at: number): readonly Cell[] => body.map((row) => ({ at: [row, at], text: rows[row]?.[at] ?? "" }));
   const times = readTimes(cellsOf(timeColumn), fail);
-  const { values, perMs } = readValues(cellsOf(column), delimiter, fail);
+  const isUnformatted = delimiter === "," && cellsOf(timeColumn).every(({ text }) => MACHINE_TIME.test(text));
+  const { values, perMs } = readValues(cellsOf(column), isUnformatted, fail);
   const repeats = cellsOf(timeColumn).filter(
     (_, i) => times[i]?.atMs === times[i - 1]?.atMs && values[i] === values[i - 1],
   );
@@ -206,18 +209,17 @@ function readTimes(cells: readonly Cell[], fail: Fail): readonly Timestamp[] {
 /** A value is null if its cell is blank. `perMs` is set if the cells have a unit. */
 function readValues(
   cells: readonly Cell[],
-  delimiter: string,
+  isUnformatted: boolean,
   fail: Fail,
 ): { readonly values: readonly (number | null)[]; readonly perMs: number | null } {
   const refuse = ({ at, text }: Cell): never => fail(at, `expected a number of at least 0, found "${text}"`);
   const matches = cells.map((cell) => (isBlankCell(cell.text) ? null : (NUMBER.exec(cell.text) ?? refuse(cell))));
   const digits = matches.map((match) => match?.[1]?.trim() ?? "");
   const marked = cells[digits.findIndex((text) => /[.,]/.test(text))];
-  // A file whose delimiter is the comma has a decimal point, unless a cell shows otherwise.
   const mark =
     digits.map(findDecimalMark).find(Boolean) ??
-    (marked === undefined ||
-    (delimiter === "," && (!digits.some((text) => text.includes(",")) || hasThousandsCommas(matches)))
+    inferDecimalMark(matches, isUnformatted) ??
+    (marked === undefined
       ? "."
       : fail(
           marked.at,
@@ -246,15 +248,24 @@ function readValues(
   return { values, perMs: unit === undefined ? null : unit === "s" ? 1_000 : 60_000 };
 }
 
-/**
- * Whether `1,200` beside `900` must be twelve hundred. As decimals, a format that keeps trailing zeros would give `900,000`, and one that
- * drops them would give `1,2`. With a prefix such as K, the number of decimals varies.
- */
-function hasThousandsCommas(matches: readonly (RegExpExecArray | null)[]): boolean {
-  const has = (pattern: RegExp): boolean => matches.some((match) => pattern.test(match?.[1] ?? ""));
-  return (
-    has(/,\d\d0$/) && has(/^[1-9]\d{0,2}$/) && !has(/\d{4}|\./) && matches.every((match) => match?.[3] === undefined)
-  );
+/** For a column in which each number with a mark is like 1.200 or 1,200. Undefined if the other rows do not decide what that means. */
+function inferDecimalMark(matches: readonly (RegExpExecArray | null)[], isUnformatted: boolean): string | undefined {
+  const numbers = matches.flatMap((match) => (match === null ? [] : { digits: match[1]?.trim() ?? "", match }));
+  const has = (pattern: RegExp): boolean => numbers.some(({ digits }) => pattern.test(digits));
+  if (has(/\./) === has(/,/)) {
+    return undefined;
+  }
+  const [mark, other] = has(/\./) ? [".", ","] : [",", "."];
+  // A format with thousands separators writes neither 12345 nor 1200 beside 1.200, and it turns 1.200K into 1.2M.
+  const isUngrouped = has(/\d{5}/) || (has(/\d{4}/) && has(/^\d[.,]/));
+  if (isUngrouped || numbers.some(({ digits, match }) => digits.includes(mark) && (match[2] ?? match[3]))) {
+    return mark;
+  }
+  if (!has(/^[1-9]\d*$/)) {
+    return isUnformatted && mark === "." ? mark : undefined;
+  }
+  // As decimals, a format that keeps trailing zeros would write 900.000 beside 1.200, and one that drops them would write 1.2.
+  return has(/[.,]\d\d0$/) && !has(/\d{4}/) ? other : undefined;
 }
 
 /** Undefined if the number does not show it: it has no mark, or is like 1,200. */
