@@ -25,13 +25,14 @@ async function run(
   return { report, percentOf, text: formatReportTable(report, { color: false, width: 300, details: false }) };
 }
 
-test("machine: utilization is the rate times the service time, and the report names the bottleneck", async () => {
+test("machine: utilization is the rate times the service time, and the report names the busiest resource", async () => {
   const { report, percentOf, text } = await run(400, 1_000, { duration: "1s" });
   // 400 × (1 ms + 1 kB / 10 MB/s), and 400 × 1.15 kB / 1 MB/s.
   expect(Math.abs(Number(percentOf("cpu")) - 44)).toBeLessThan(2);
   expect(Math.abs(Number(percentOf("disk")) - 46)).toBeLessThan(2);
   expect(report.saturation).toEqual([]);
-  expect(text).toMatch(/The bottleneck is the \w+ of here-a, 4\d\.\d% utilized/);
+  expect(text).toMatch(/the busiest resource is the \w+ of here-a, 4\d\.\d% utilized/);
+  expect(text).not.toContain("bottleneck");
 });
 
 test.for([

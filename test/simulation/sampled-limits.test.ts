@@ -1,4 +1,5 @@
 // Sampled runs in which a busy queue meets a fault, a setting or a limit of sampling.
+import { findResult } from "@kvorum/report";
 import { expect, test } from "vitest";
 import { runText } from "./sampling/run-text.ts";
 
@@ -105,6 +106,38 @@ test("sampling: an election bounds the traffic of single links from then on, and
   expect(mayBeSlow("writeMs.max")).toEqual([false, true, false]);
   expect(mayBeSlow("writeMs.p50")).toEqual([false, false, false]);
 });
+
+test.for([{ kind: "rolling-restart" }, { kind: "kill", target: "leader" }])(
+  "sampling: after a $kind, the traffic between two regions has a range that holds the whole run's",
+  { tags: ["full"] },
+  async (fault) => {
+    const regions = [
+      { region: "west", datacenters: ["a", "b", "c"] },
+      { region: "east", datacenters: ["d", "e"] },
+    ];
+    const topology = { ...ONE, regions, links: [{ a: "west", b: "east", rttMs: 80 }] };
+    const fields = {
+      phases: ["during", "after"].map((name) => ({ name, duration: "1m" })),
+      workloads: [{ ...WRITES, ratePerSecond: 10, valueSizeBytes: 10_000 }],
+      timeline: [{ at: "20s", fault }],
+    };
+    const sampled = await runText(textOf(fields), topology);
+    const whole = await runText(textOf({ ...fields, scale: 1 }), topology);
+    for (const [name, scope] of [
+      ["link.bytes", { subject: "west → east" }],
+      ["link.bytes", { subject: "west → east", phase: "after" }],
+      ["link.utilizationPercent", { subject: "west → east" }],
+      ["shipped.kilobytesPerSecond", {}],
+    ] as const) {
+      const { low, high } = findResult(sampled, name, scope) ?? {};
+      const value = Number(findResult(whole, name, scope)?.value);
+      expect(low, name).toBeLessThanOrEqual(value);
+      expect(high, name).toBeGreaterThanOrEqual(value);
+      expect(high, name).toBeLessThan(2 * value);
+    }
+    expect(findResult(sampled, "link.bytes", { subject: "a → d" })?.high).toBe(Infinity);
+  },
+);
 
 test("sampling: a catch-up that depends on the last compaction covers a snapshot and the log", {
   tags: ["full"],

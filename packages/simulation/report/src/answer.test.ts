@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { answerOf, paragraphText } from "./answer.ts";
 import type { RegionRow } from "./region-schema.ts";
 import type { Report } from "./report.ts";
+import { detailsOf } from "./summary.ts";
 import { SAMPLE_REPORT, SINGAPORE, VIRGINIA } from "./testing/sample-report.ts";
 
 const NONE = { count: 0, min: 0, p50: 0, p90: 0, p99: 0, p999: 0, max: 0 };
@@ -108,4 +109,31 @@ test.for([
   expect(textOf({ ...CALM, regions: [VIRGINIA], faults, series: { ...CALM.series, clients } }).join()).toContain(
     expected,
   );
+});
+
+test("answerOf: the bottleneck is what was full, and a mean utilization is called a mean", () => {
+  const machines = [
+    { datacenter: "a", resource: "cpu", utilizationPercent: 21 },
+    { datacenter: "a", resource: "disk", utilizationPercent: 40 },
+  ] as const;
+  const full = { from: "a", to: "a", resource: "cpu", phase: "measure", fromMs: 4_000, toMs: 6_000 } as const;
+  const saturation = [{ ...full, bytesPerSecond: 0, utilizationPercent: 100, lagGrowthMsPerSecond: 0 }];
+  const mean = "Averaged over the run, the busiest resource is the disk of a, 40.0% utilized.";
+  const [calm, overloaded] = [[], saturation].map((it) => textOf({ ...CALM, machines, saturation: it }).join(" "));
+  expect(calm).toContain(mean);
+  expect(calm).not.toContain("bottleneck");
+  expect(overloaded).toContain(`The bottleneck is the CPU of a, which was full. ${mean}`);
+});
+
+test.for([
+  [[900, 2_900], true],
+  [[0.31, 2_000], false],
+  [[0, null], false],
+] as const)("answerOf: the start of an election within %j ms is stated: %s", ([range, isStated]) => {
+  const outages = SAMPLE_REPORT.outages
+    .slice(0, 1)
+    .map((it) => ({ ...it, detectMs: 1_000, uncertainty: { detectMs: range } }));
+  const report = { ...CALM, faults: SAMPLE_REPORT.faults, outages };
+  expect(/election began/i.test(textOf(report).join(" "))).toBe(isStated);
+  expect(detailsOf(report)[0]?.lines[0]?.includes("detect")).toBe(isStated);
 });

@@ -197,7 +197,7 @@ interface Change {
   readonly to: Result;
 }
 
-/** The largest first. The factor must hold at the near ends of their ranges. */
+/** The largest change first. A change counts only if the nearest ends of the two ranges differ by the factor. */
 function changesBetween(report: Report, first: PhaseRow, second: PhaseRow): readonly Change[] {
   const isComparable = ({ samples }: Result): boolean => (samples?.caveats ?? []).every((it) => it === "scheduling");
   const factorOf = ({ from, to }: Change): number => Math.max(to.low / from.high, from.low / to.high);

@@ -24,7 +24,7 @@ import { findResult } from "./results.ts";
 import type { ExposurePoint } from "./series-schema.ts";
 import { resourceOf } from "./summary.ts";
 import type { FaultRow, Outage, RegionBacklog } from "./trace-schema.ts";
-import { exactly, formatPeak, formatRange, largest, rangeOf, total, UNKNOWN } from "./uncertainty.ts";
+import { exactly, formatPeak, formatRange, isInformative, largest, rangeOf, total, UNKNOWN } from "./uncertainty.ts";
 
 export interface EpisodeText {
   readonly headline: string;
@@ -132,7 +132,8 @@ function lossClauses({ losses, cite }: CitedEpisode, report: Report): readonly s
   if (losses.length === 0) {
     return [];
   }
-  // The run looks up its acknowledged writes once, at the end. Several certificates can only be told apart by their commits.
+  // The run counts its lost acknowledged writes once, at the end. If several episodes lost writes, each can report only the commits of
+  // its certificates.
   const isOnly = report.failovers.filter(({ certificate }) => certificate?.entries).length === losses.length;
   const lost = findResult(report, "durability.lost");
   if (isOnly && lost !== undefined && lost.high > 0) {
@@ -222,7 +223,7 @@ function periodOfAll(periods: readonly Period[]): Period {
   };
 }
 
-/** The slowest operations have their times, and the others are named. A loss leaves no space for them. */
+/** Gives the latency of the slowest kind of operation, and only names the others. Empty if writes were lost, which matters more. */
 function slowdownClauses({ slowdowns, losses, cite }: CitedEpisode, report: Report): readonly string[] {
   const [worst] = slowdowns.toSorted((a, b) => b.slowMs - a.slowMs);
   if (worst === undefined || losses.length > 0) {
@@ -242,7 +243,10 @@ function slowdownClauses({ slowdowns, losses, cite }: CitedEpisode, report: Repo
   ];
 }
 
-/** The region that was furthest behind has its times, and the others their peaks, unless their backlog is what was lost. */
+/**
+ * Gives the period and the peak lag of the region that was furthest behind. Other regions get only their peak, or nothing if writes
+ * were lost.
+ */
 function backlogClauses({ backlogs, losses, cite }: CitedEpisode, report: Report): readonly string[] {
   const [worst, ...others] = [...Map.groupBy(backlogs, ({ region }) => region)]
     .map(([region, own]) => ({ region, own, peak: peakOf(own) }))
@@ -292,20 +296,20 @@ function overloadClause({ overloads, backlogs, outages, failures, cite }: CitedE
     : clause;
 }
 
-/** A shorter outage has no stages worth naming, and too few reads to tell whether they waited, in ms. */
+/** The shortest outage that is explained, in ms. A shorter one has no stages worth naming, and too few reads to tell whether they waited. */
 const EXPLAINED_OUTAGE_MS_MIN = 1_000;
 
-/** The stages of a single outage, and which reads waited with the writes. A loss leaves no space for them. */
+/** The stages of a single outage, and which reads waited with the writes. Empty if writes were lost, which matters more. */
 function readClauses({ outages, failures, losses, cite }: CitedEpisode, report: Report): readonly string[] {
   const [outage] = outages;
   if (outage?.rtoMs == null || outage.rtoMs < EXPLAINED_OUTAGE_MS_MIN || outages.length > 1 || losses.length > 0) {
     return [];
   }
-  const detect = outage.detectMs
-    ? [
-        `an election began after ${formatRange(cite.range("outages.detectMs", rangeOf(outage, "detectMs", outage.detectMs)), formatMs)}`,
-      ]
-    : [];
+  const detectMs = outage.detectMs ? rangeOf(outage, "detectMs", outage.detectMs) : null;
+  const detect =
+    detectMs !== null && isInformative(detectMs)
+      ? [`an election began after ${formatRange(cite.range("outages.detectMs", detectMs), formatMs)}`]
+      : [];
   const [strong, eventual] = (["strongReadMsP99", "eventualReadMsP99"] as const).map((it) =>
     wereDelayed(it, outage, report),
   );
@@ -406,9 +410,13 @@ function recoveryClause(episode: CitedEpisode, report: Report): string {
   const lasting = findLastingOverload(episode, report);
   if (lasting !== undefined) {
     const growth = rangeOf(lasting, "lagGrowthMsPerSecond", lasting.lagGrowthMsPerSecond);
-    return lasting.resource === undefined
-      ? `there is no steady state: lag grows by ${formatRange(cite.range("saturation.lagGrowthMsPerSecond", growth), formatMs)} per second, so a longer run would report more`
-      : "there is no steady state: operations queue or fail, so a longer run would report worse results";
+    if (lasting.resource !== undefined) {
+      return "there is no steady state: operations queue or fail, so a longer run would report worse results";
+    }
+    const rate = isInformative(growth)
+      ? ` by ${formatRange(cite.range("saturation.lagGrowthMsPerSecond", growth), formatMs)} per second`
+      : "";
+    return `there is no steady state: lag grows${rate}, so a longer run would report more`;
   }
   if (toMs === Infinity) {
     return unrecoveredClause(episode, report);

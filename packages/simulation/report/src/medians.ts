@@ -1,4 +1,4 @@
-// The table that a report shows first: medians, which need few samples and little else to be trusted. A run with several phases has a
+// The table that a report shows first: medians, which are reliable even with few samples. A run with several phases has a
 // column for each, since a median of the whole run would hide what changed.
 
 import { describeRoundTrips, placeOf } from "@kvorum/wan";

@@ -277,9 +277,9 @@ export const CLUSTER_METRICS = {
   "replicationLagMs.p50": (run) => worstLagMs(run, "p50"),
   "replicationLagMs.p99": (run) => worstLagMs(run, "p99"),
   "link.utilizationPercent": ({ links }) => busiest(links),
-  "shipped.kilobytesPerSecond": ({ links, topology }) => {
+  "shipped.kilobytesPerSecond": ({ links, regionLinks, topology }) => {
     const shipping = links.filter(({ from, to }) => regionOf(topology, from) !== regionOf(topology, to));
-    return scaled(LINK_METRICS["link.bytesPerSecond"](shipping), 1e-3);
+    return scaled(LINK_METRICS["link.bytesPerSecond"](regionLinks ?? shipping), 1e-3);
   },
   "cpu.utilizationPercent": ({ machines = [] }) => busiest(machines.filter(({ resource }) => resource === "cpu")),
   "disk.utilizationPercent": ({ machines = [] }) => busiest(machines.filter(({ resource }) => resource === "disk")),

@@ -25,7 +25,7 @@ const WRAP_COLUMNS_MIN = 40;
 const TABLE_WIDTH_MAX = 100;
 /** With the paths and the verdict that follow, this fills a screen of 40 lines. */
 const BRIEF_LINES_MAX = 35;
-/** An error of the SDK lists every datacenter that it tried. The details have all exceptions, with their whole text. */
+/** An error of the SDK lists every datacenter. The details have all exceptions, with their whole text. */
 const EXCEPTIONS_SHOWN = { countMax: 4, linesMax: 2 };
 /** The width of the labels of the details. */
 const LABEL_COLUMNS = 10;

@@ -31,6 +31,9 @@ const trafficFields = {
 const linkTrafficSchema = z.strictObject({ from: z.string(), to: z.string(), ...trafficFields });
 export type LinkTraffic = Readonly<z.output<typeof linkTrafficSchema>>;
 
+/** The totals between regions. Set only in a sampled run in which a fault leaves it to chance which datacenters carry them. */
+const regionLinksField = { regionLinks: z.array(linkTrafficSchema.readonly()).readonly().optional() };
+
 const resourceSchema = z.enum(["cpu", "disk"]);
 
 const machineRowSchema = z
@@ -202,6 +205,7 @@ const phaseSchema = z
      */
     regions: z.array(regionMetricsSchema).readonly(),
     links: z.array(linkTrafficSchema.readonly()).readonly().optional(),
+    ...regionLinksField,
     functions: z.array(functionMetricsSchema).readonly().optional(),
   })
   .readonly();
@@ -240,6 +244,7 @@ export const reportSchema = z
     answer: answerSchema.optional(),
     topology: topologySchema,
     links: z.array(linkSchema).readonly(),
+    ...regionLinksField,
     /** Empty: no link was overloaded in a recorded phase. Absent from the reports of earlier releases. */
     saturation: z.array(saturationSchema).readonly().optional(),
     /** Of the recorded phases, in a simulated run with a machine profile. */
@@ -292,6 +297,7 @@ export type Measured = Pick<
   Report,
   | "topology"
   | "links"
+  | "regionLinks"
   | "machines"
   | "saturation"
   | "regions"

@@ -19,11 +19,11 @@ import {
   sampleCountOf,
 } from "./metrics.ts";
 import type { Caveat, RegionMetrics } from "./region-schema.ts";
-import type { LinkRow, LinkTraffic, Measured } from "./report.ts";
+import type { Measured, PhaseRow } from "./report.ts";
 import { timeAboveSubject } from "./time-above.ts";
 import { exactly, rangeOf } from "./uncertainty.ts";
 
-/** What a result covers. An empty field stands for all. */
+/** What a result covers. An empty field means all regions, phases or subjects. */
 export interface ResultScope {
   readonly region: string;
   readonly phase: string;
@@ -73,7 +73,7 @@ function keyOf(name: string, { region, phase, subject }: ResultScope): string {
 }
 
 function resultsOf(report: Measured): readonly Result[] {
-  const { regions, links, phases, outages, recoveries = [], workloads } = report;
+  const { regions, links, regionLinks, phases, outages, recoveries = [], workloads } = report;
   // A sample that may have missed an outage may have missed the longest.
   const mayLackOutages = rangeOf(report, "outages.count", outages.length).high === Infinity;
   const ofOutages = rowsOf(OUTAGE_METRICS, outages, {}).map((it) => (mayLackOutages ? { ...it, high: Infinity } : it));
@@ -87,9 +87,9 @@ function resultsOf(report: Measured): readonly Result[] {
     ...[...Map.groupBy(outages, ({ fault }) => fault)].flatMap(([subject, own]) =>
       subject === null ? [] : outageResults(report, own, subject),
     ),
-    ...[{ name: "", regions, links }, ...phases].flatMap(({ name: phase, regions: rows, links: traffic = [] }) => [
-      ...rows.flatMap((row) => regionResults(row, phase)),
-      ...linkResults(report, traffic, phase),
+    ...[{ name: "", regions, links, regionLinks }, ...phases].flatMap((part) => [
+      ...part.regions.flatMap((row) => regionResults(row, part.name)),
+      ...linkResults(report, part, part.name),
     ]),
     ...[{ name: "", functions: report.functions }, ...phases].flatMap(({ name: phase, functions = [] }) =>
       functions.flatMap((row) => functionResults(row, phase)),
@@ -171,10 +171,10 @@ function functionResults(row: FunctionMetrics, phase: string): readonly Result[]
   ];
 }
 
-/** A link counts for each way to name its ends: as datacenters, or as their regions. */
+/** A link counts for each way to name its ends: as datacenters, or as their regions. A total in `regionLinks` replaces the sum. */
 function linkResults(
   { topology }: Measured,
-  links: readonly (LinkRow | LinkTraffic)[],
+  { links = [], regionLinks = [] }: Pick<Measured | PhaseRow, "links" | "regionLinks">,
   phase: string,
 ): readonly Result[] {
   const placesOf = (datacenter: string): readonly string[] => [
@@ -185,12 +185,9 @@ function linkResults(
     .flatMap((link) =>
       placesOf(link.from).flatMap((from) => placesOf(link.to).map((to) => ({ link, subject: `${from} → ${to}` }))),
     );
+  const totals = Map.groupBy(regionLinks, ({ from, to }) => `${from} → ${to}`);
   return [...Map.groupBy(named, ({ subject }) => subject)].flatMap(([subject, group]) =>
-    rowsOf(
-      LINK_METRICS,
-      group.map(({ link }) => link),
-      { phase, subject },
-    ),
+    rowsOf(LINK_METRICS, totals.get(subject) ?? group.map(({ link }) => link), { phase, subject }),
   );
 }
 

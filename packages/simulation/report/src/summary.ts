@@ -6,13 +6,13 @@ import { isAmongFailures } from "./caveats.ts";
 import { countText, percentText, resultText } from "./cells.ts";
 import { Citations } from "./citations.ts";
 import { lostFunctionsText } from "./functions.ts";
-import { isMeasured } from "./metrics.ts";
+import { isMeasured, regionOf } from "./metrics.ts";
 import { momentText } from "./moments.ts";
 import type { RegionMetrics } from "./region-schema.ts";
-import { outcomeOf, type Report, type Saturation } from "./report.ts";
+import { type LinkRow, type LinkTraffic, outcomeOf, type Report, type Saturation } from "./report.ts";
 import { findResult, type Result } from "./results.ts";
 import type { FailoverRow, Outage, Recovery, StaleGroup, WorkloadRow } from "./trace-schema.ts";
-import { formatPeak, formatRange, rangeOf, type UncertainRow, withMargin } from "./uncertainty.ts";
+import { formatPeak, formatRange, isInformative, rangeOf, type UncertainRow, withMargin } from "./uncertainty.ts";
 
 const RESOURCES = { cpu: "CPU", disk: "disk" } as const;
 
@@ -102,31 +102,42 @@ function saturationLine(row: Saturation, report: Report): string {
       ? `in phase ${phase}`
       : `from ${momentText(fromMs, report)} to ${momentText(toMs, report)}`;
   return resource === undefined
-    ? `${resourceOf(row)} was full ${when} at ${withMargin(row, "bytesPerSecond", bytesPerSecond, rateText)}, and lag grew by ${growthText(row)}`
+    ? `${resourceOf(row)} was full ${when} at ${withMargin(row, "bytesPerSecond", bytesPerSecond, rateText)}${growthClause(row)}`
     : `${resourceOf(row)} was full ${when}`;
 }
 
-function growthText(row: Saturation): string {
-  return `${withMargin(row, "lagGrowthMsPerSecond", row.lagGrowthMsPerSecond, formatMs)} per second`;
+function growthClause(row: Saturation): string {
+  const growth = rangeOf(row, "lagGrowthMsPerSecond", row.lagGrowthMsPerSecond);
+  return isInformative(growth) ? `, and lag grew by ${formatRange(growth, formatMs)} per second` : "";
 }
 
 /** Datacenter pairs that share a link between regions have the same utilization, so their bytes decide. */
-function busiestFirst(links: Report["links"]): Report["links"] {
+function busiestFirst(links: readonly (LinkRow | LinkTraffic)[]): readonly (LinkRow | LinkTraffic)[] {
   return links.toSorted(
     (a, b) => (b.utilizationPercent ?? 0) - (a.utilizationPercent ?? 0) || (b.bytes ?? 0) - (a.bytes ?? 0),
   );
 }
 
+/** Where the report has totals between regions, they replace the links of those regions' datacenters, which are only bounds. */
+function comparedLinksOf({ links, regionLinks, topology }: Report): readonly (LinkRow | LinkTraffic)[] {
+  return regionLinks === undefined
+    ? links
+    : [...regionLinks, ...links.filter(({ from, to }) => regionOf(topology, from) === regionOf(topology, to))];
+}
+
 /** The link with the highest utilization; empty when no traffic was counted. */
-export function busiestLinkLine({ links }: Report): string {
-  const [link] = busiestFirst(links);
+export function busiestLinkLine(report: Report): string {
+  const [link] = busiestFirst(comparedLinksOf(report));
   const { utilizationPercent, bytes = 0, bytesPerSecond = 0 } = link ?? {};
   return link === undefined || utilizationPercent === undefined
     ? ""
     : `busiest ${link.from} → ${link.to}: ${utilizationText(link)} utilized, ${withMargin(link, "bytesPerSecond", bytesPerSecond, rateText)}, ${withMargin(link, "bytes", bytes, formatBytes)} in all`;
 }
 
-/** The busiest of the links, CPUs and disks, and of each other kind; empty without a machine profile. */
+/**
+ * The resource that was full for longest, and the busiest link, CPU and disk; empty without a machine profile. Utilization is a mean
+ * over the run, which hides peaks, so only saturation makes a resource the bottleneck.
+ */
 export function bottleneckLine({ links, machines = [], regions, saturation = [] }: Report, cite: Citations): string {
   if (machines.length === 0) {
     return "";
@@ -146,12 +157,17 @@ export function bottleneckLine({ links, machines = [], regions, saturation = [] 
       cite.range(`${row.resource}.utilizationPercent`, rangeOf(row, "utilizationPercent", row.utilizationPercent));
       return `${row.name}, ${utilizationText(row)}`;
     });
-  const ranking = `${first} utilized. Next: ${others.join("; ")}.`;
+  const ranking = `Averaged over the run, the busiest resource is ${first} utilized. Next: ${others.join("; ")}.`;
+  const lengthMsOf = ({ fromMs = 0, toMs = 0 }: Saturation): number => toMs - fromMs;
+  const [longest] = saturation.toSorted((a, b) => lengthMsOf(b) - lengthMsOf(a));
+  if (longest !== undefined) {
+    return `The bottleneck is ${resourceOf(longest)}, which was full. ${ranking}`;
+  }
   const hasRefusals = regions.some(({ operations }) => (operations.errors.resource_exhausted ?? 0) > 0);
-  return hasRefusals && saturation.length === 0
+  return hasRefusals
     ? "Operations failed with resource_exhausted although nothing was saturated: too many were in flight. " +
-        `Unless a fault delayed them, give the workload more clients. The busiest resource is ${ranking}`
-    : `The bottleneck is ${ranking}`;
+        `Unless a fault delayed them, give the workload more clients. ${ranking}`
+    : ranking;
 }
 
 /** A region's latency, lag and stale reads over the whole run. Empty after a failover, which these numbers would pool. */
@@ -253,18 +269,23 @@ export function faultTitle(report: Report, { fault, name }: Recovery): string {
   return `${name ?? kind} (${momentText(atMs, report)} to ${endedAtMs === null ? "the end" : momentText(endedAtMs, report)})`;
 }
 
+const OUTAGE_STAGES = [
+  ["detect", "detectMs"],
+  ["elect", "electMs"],
+  ["first commit", "firstCommitMs"],
+] as const;
+
 /** One line per outage: its duration, start and breakdown. */
 function outageLine(outage: Outage, report: Report): string {
-  const { region, atMs, rtoMs, detectMs, electMs, firstCommitMs, fault } = outage;
+  const { region, atMs, rtoMs, fault } = outage;
   const cause = ` (${fault === null ? "" : `${fault}, `}seen from ${region})`;
   if (rtoMs === null) {
     return `no write from ${momentText(atMs, report)} until the end${cause}`;
   }
-  const parts = [
-    ...(detectMs === null ? [] : [`detect ${withMargin(outage, "detectMs", detectMs, formatMs)}`]),
-    ...(electMs === null ? [] : [`elect ${withMargin(outage, "electMs", electMs, formatMs)}`]),
-    ...(firstCommitMs === null ? [] : [`first commit ${withMargin(outage, "firstCommitMs", firstCommitMs, formatMs)}`]),
-  ];
+  const parts = OUTAGE_STAGES.flatMap(([label, name]) => {
+    const stage = outage[name] === null ? null : rangeOf(outage, name, outage[name]);
+    return stage !== null && isInformative(stage) ? `${label} ${formatRange(stage, formatMs)}` : [];
+  });
   return `no write for ${withMargin(outage, "rtoMs", rtoMs, formatMs)} from ${momentText(atMs, report)}${cause}${parts.length === 0 ? "" : `: ${parts.join(", ")}`}`;
 }
 
@@ -286,7 +307,7 @@ function failoverLine(row: FailoverRow, report: Report): string {
     : `${what}: ${countIn(row, "certificate.commits", commits, "commit")} certified as lost${size}${span}`;
 }
 
-/** The groups of keys have only the reads that a datacenter could check by itself, while the run checks every read. */
+/** A group of keys counts only the reads that a datacenter could check by itself. The region's total counts every read. */
 function lacksStaleReads({ regions, staleGroups }: Report, region: string): boolean {
   const grouped = staleGroups.reduce((sum, it) => sum + (it.region === region ? it.stale : 0), 0);
   return grouped < (regions.find((it) => it.region === region)?.staleReads.stale ?? 0);

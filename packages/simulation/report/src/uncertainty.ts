@@ -56,6 +56,14 @@ export function scaled({ value, low, high }: Bounds, factor: number): Bounds {
   return { value: value * factor, low: low * factor, high: high * factor };
 }
 
+/** A range whose ends differ by more does not even give the order of magnitude. */
+const INFORMATIVE_FACTOR_MAX = 10;
+
+/** Whether a detail with this range is worth a clause. A main result is always stated, and report.json has every range. */
+export function isInformative({ low, high }: Bounds): boolean {
+  return low > 0 ? high === Infinity || high <= INFORMATIVE_FACTOR_MAX * low : high === low;
+}
+
 /** A wider range is rarely symmetric. */
 const MARGIN_PERCENT_MAX = 25;
 

@@ -22,7 +22,7 @@ import { type Modelled, Population, type Sample, type Scope } from "./population
 import type { OperationSample } from "./queued-operations.ts";
 import { RegionBacklogs } from "./region-backlogs.ts";
 import { type EstimatedRegion, RegionEstimates } from "./region-estimates.ts";
-import { estimateLink, estimateMachine, estimateSaturation } from "./resource-use.ts";
+import { estimateLink, estimateMachine, estimateRegionLinks, estimateSaturation } from "./resource-use.ts";
 import type { SampledRun } from "./sampled-run.ts";
 import { StaleReads } from "./stale-reads.ts";
 
@@ -59,6 +59,7 @@ export function estimateMetrics(run: SampledRun, context: MetricContext): Omit<M
   const machines = findings.samples.machines.rows.map((row) => estimateMachine(run, recorded, row));
   return {
     links: context.links.map((link) => ({ ...link, ...estimateLink(run, recorded, link) })),
+    ...regionLinksIn(run, recorded),
     ...(machines.length > 0 && { machines }),
     saturation: saturation.rows,
     regions: regions.map(({ row }) => withCaveats(row, null)),
@@ -69,6 +70,7 @@ export function estimateMetrics(run: SampledRun, context: MetricContext): Omit<M
       recorded: phase.recorded,
       regions: regions.flatMap(({ byPhase }) => byPhase.get(phase)?.metrics ?? []).map((row) => withCaveats(row, null)),
       links: phase.recorded ? context.links.map((link) => estimateLink(run, run.scopeOf([phase]), link)) : [],
+      ...(phase.recorded && regionLinksIn(run, run.scopeOf([phase]))),
     })),
     quorumMs: quorumOf(run, recorded, findings, uncertainty),
     durability: estimateDurability(run, { durability: context.durability, failovers }, uncertainty),
@@ -87,6 +89,11 @@ export function estimateMetrics(run: SampledRun, context: MetricContext): Omit<M
     spaceTimes: [],
     uncertainty: uncertainty.ranges,
   };
+}
+
+function regionLinksIn(run: SampledRun, scope: Scope): Pick<Measured, "regionLinks"> {
+  const regionLinks = estimateRegionLinks(run, scope);
+  return regionLinks.length === 0 ? {} : { regionLinks };
 }
 
 function regionRow(

@@ -33,7 +33,10 @@ type LostField = "entries" | "writes" | "bytes" | "ageMs" | "spanMs";
 /** 95% of the pauses between random writes are shorter than this many mean ones. */
 const PAUSES_MAX = 3;
 
-/** @param samples and the context's events: their times do not count the gaps */
+/**
+ * The times of `samples` and of the context's events are those of the simulated clock, which leaves out skipped time. The result has
+ * scenario times.
+ */
 export function estimateOutages(
   run: SampledRun,
   samples: readonly AvailabilitySample[],
@@ -158,7 +161,10 @@ export function estimateDurability(
   };
 }
 
-/** Turns a number of a simulated certificate into that at full size. What is lost includes the backlog from before the fault. */
+/**
+ * Estimates a field of a simulated certificate at full size. The loss includes the backlog from before the fault, so it is only a
+ * bound if that backlog is.
+ */
 function lostIn(run: SampledRun, failover: FailoverRow, field: LostField, simulated: number): Estimate {
   const toMs = causeMsOf(run, failover.atMs);
   const [subject, before] = [`${failover.toRegion} shipLagMs`, { fromMs: toMs - LEAD_IN_MS, toMs }] as const;
@@ -168,12 +174,14 @@ function lostIn(run: SampledRun, failover: FailoverRow, field: LostField, simula
     : lost;
 }
 
+/** For each field of a certificate, a function from its simulated value to its estimate at full size. */
 function calculatedLossOf(
   { load, curves }: SampledRun,
   { epoch, atMs, certificate }: FailoverRow,
 ): Record<LostField, (simulated: number) => Estimate> {
   const abandoned = load.backlogs.abandoned.find((it) => it.epoch === epoch);
   const { fromBytes = 0, toBytes = 0, skippedBytes = 0, keptReplica = -1 } = abandoned ?? {};
+  // If only a few writes were in flight, another run may lose none, and the times of the loss have no upper bound.
   if (abandoned !== undefined && curves.mayLoseNothing(abandoned)) {
     const writesMax = countMaxOf(
       MISSED_EVENTS_MAX + curves.endingAt(toBytes, around(toBytes - fromBytes), atMs).writes.value,
@@ -185,12 +193,13 @@ function calculatedLossOf(
     const [count, timeMs] = [upTo(writesMax), upTo(Infinity)];
     return { entries: count, writes: count, bytes: upTo(writesMax * sizeBytes), ageMs: timeMs, spanMs: timeMs };
   }
-  // What the kept replica lacked differs between repetitions. The entries in flight to it are lost in all of them.
+  // The new epoch keeps the log of one replica, whose backlog is lost. That backlog differs between the repetitions of the queue model.
   const step =
     abandoned && skippedBytes !== 0 && keptReplica >= 0 ? curves.findStep(keptReplica, abandoned.atMs) : undefined;
   const spread = step === undefined ? around(0) : spreadOf(step.backlogs);
   const lostBytes = mapEstimate(spread, (bytes) => Math.max(0, toBytes - fromBytes + bytes - spread.value));
   const calculated = curves.endingAt(toBytes, lostBytes, atMs);
+  // The time since the last write counts towards the age of the loss, but not towards its span.
   const idleMs = curves.endingAt(toBytes, around(1), atMs).ageMs.value;
   const spanMs = (skippedBytes === 0 ? certificate?.spanMs : null) ?? Math.max(0, calculated.ageMs.value - idleMs);
   const count = Math.max(1, calculated.writes.value);
@@ -200,7 +209,11 @@ function calculatedLossOf(
   const renewalMs = REGION_LEASE_RENEWAL_SHARE * regionLeaseMs;
   const hasLeaseEnded = spanMs > regionLeaseMs - 2 * renewalMs;
   const marginMs = (PAUSES_MAX * spanMs) / count + (hasLeaseEnded ? renewalMs : 0);
-  const share = countMarginOf(count) / count + (spanMs && marginMs / spanMs);
+  // The relative error of the loss has two parts: the random number of writes in the period, and the period's length.
+  const countError = countMarginOf(count) / count;
+  const spanError = spanMs === 0 ? 0 : marginMs / spanMs;
+  const share = countError + spanError;
+  // Without a backlog from skipped time, the simulated certificate is already at full size.
   const size =
     (field: "entries" | "writes" | "bytes") =>
     (simulated: number): Estimate =>

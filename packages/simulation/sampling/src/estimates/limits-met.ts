@@ -40,8 +40,8 @@ import {
 } from "./sampling-limits.ts";
 
 /**
- * Of a region: its lag with all that follows from it, the lag of entries until they arrive, only the size of its data at risk, only
- * its time to catch up, only its stale reads, or the traffic of each link and machine.
+ * The results of a region that a limit can affect. `lag` includes all that follows from it, `shipLagMs` is the lag of entries until they arrive,
+ * `rpoExposure` is only the size of the data at risk, and `traffic` is that of each link and machine.
  */
 const REGION_RESULTS = ["lag", "shipLagMs", "rpoExposure", "catchUpMs", "staleReads", "traffic"] as const;
 
@@ -154,6 +154,12 @@ export class LimitsMet {
     return entryOf(this.#times, `${subject} ${effect}`, () =>
       unionOf(this.#met.flatMap((it) => (it.subject === subject && hasEffect(it.limit, effect) ? it.intervals : []))),
     );
+  }
+
+  /** When the subject first met one of the chosen limits; Infinity if it never did. */
+  firstMetAtMs(subject: Subject, isChosen: (limit: Limit) => boolean): number {
+    const met = this.#met.filter((it) => it.subject === subject && isChosen(it.limit));
+    return Math.min(...met.map(({ intervals }) => intervals[0]?.fromMs ?? Infinity));
   }
 
   /** Whether single operations or entries of the interval may take any time. */

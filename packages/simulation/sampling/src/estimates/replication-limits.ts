@@ -172,12 +172,15 @@ export function emptiedTimesOf(run: LimitedRun, region: string): readonly Interv
     : [];
 }
 
-/** From when the region had an election, or one of its replicas lost its source. Of two datacenters, neither has a choice. */
+/**
+ * The time after the region's first election, or after one of its replicas first lost its source. A cluster of two datacenters has
+ * only one route.
+ */
 export function reroutedTimesOf({ load, faults, endMs }: LimitedRun, region: string): readonly Interval[] {
   const { replicas } = load.backlogs;
   const fromMs = Math.min(
     ...replicas.map((it) => (it.record.region === region ? it.reroutedAtMs : Infinity)),
-    // Whether it notices so short an absence of its source depends on what is in flight.
+    // In a rolling restart, chance decides whether a replica notices the short absence of its source, so another run may reroute.
     ...faults.flatMap(({ kind, atMs }) => (kind === "rolling-restart" ? atMs : [])),
   );
   return faults.length > 0 && replicas.length > 2 && fromMs < endMs ? [{ fromMs, toMs: endMs }] : [];

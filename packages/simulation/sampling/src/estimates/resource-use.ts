@@ -33,6 +33,7 @@ import {
   mapEstimate,
   RowUncertainty,
   spreadOf,
+  sumOfEstimates,
   times,
   widened,
 } from "./estimate.ts";
@@ -61,21 +62,29 @@ export interface Rise extends Interval {
   readonly capacityBytes: number;
 }
 
+type LinkEnds = Readonly<Record<"from" | "to", string>>;
+
+interface Traffic {
+  readonly bytes: Estimate;
+  readonly busyMs: Estimate;
+}
+
 /** The most that one strong read adds to a link between voters: a heartbeat or its response. */
 const READ_INDEX_BYTES = 60;
 /**
- * A counter's traffic is measured as entries, plus one for each so many ms. The first choice measures in effect the time, which suits
- * heartbeats and a full link. The second measures the entries, which suits replication.
+ * A counter is extrapolated in proportion to the entries plus the elapsed time, at this many ms per entry. With the first value time
+ * dominates, which suits
+ * heartbeats and a full link. With the second the entries dominate, which suits replication.
  */
 const MS_PER_ENTRY_CHOICES = [0.001, 1_000];
 
-/** The total of a counter, by the choice that fits it better and so gives the narrower range. */
-function totalOf(run: SampledRun, scope: Scope, name: CounterName, modelled?: Modelled<Sample>): Estimate {
+/** The total of some counters, by the choice that fits it better and so gives the narrower range. */
+function totalOf(run: SampledRun, scope: Scope, names: readonly CounterName[], modelled?: Modelled<Sample>): Estimate {
   const totalWith = (entryMs: number): Estimate => {
     const population = new Population(scope, {
       trafficOf: (block) => lengthMsOf(block) / entryMs + block.counters.get("entries"),
       trafficIn: (skipped) => lengthMsOf(skipped) / entryMs + run.curves.totalIn("entries", skipped),
-      samplesOf: ({ counters }) => [{ ...around(Math.max(0, counters.get(name))), weight: 1 }],
+      samplesOf: ({ counters }) => [{ ...around(sumOf(names, (name) => Math.max(0, counters.get(name)))), weight: 1 }],
       ...(modelled && { modelled }),
       assignments: entryOf(run.counterAssignments, entryMs, () => new Map()),
     });
@@ -123,49 +132,102 @@ function boundedFrom(reroutedAtMs: number, scope: Scope, totalIn: (scope: Scope)
   return { value: totalIn(scope).value, low: totalIn({ ...scope, intervals }).low, high: Infinity };
 }
 
-/** @param reroutedAtMs Infinity gives the traffic with the routes of this run */
-export function estimateLink(
+export function estimateLink(run: SampledRun, scope: Scope, { from, to }: LinkEnds): LinkTraffic {
+  return rowOf({ from, to }, scope, trafficOf(run, scope, [from], to, reroutedAtMsOf(run, [from, to])));
+}
+
+/**
+ * The traffic between each two regions. The log crosses once, whichever datacenters send and receive it, so these totals have a
+ * range even where a rerouting leaves only bounds for single links. Empty if nothing was rerouted: the links' ranges then add up.
+ */
+export function estimateRegionLinks(run: SampledRun, scope: Scope): readonly LinkTraffic[] {
+  const regions = [...Map.groupBy(run.record.replicas, ({ region }): string => region)].map(([region, own]) => ({
+    region,
+    datacenters: own.map(({ datacenter }) => datacenter),
+    reroutedAtMs: run.limits.firstMetAtMs(`${region} traffic`, (limit) => limit === "rerouting"),
+    // Resends and stalled replicas change how much is sent, and a fallback changes the regions that it passes.
+    limitedAtMs: run.limits.firstMetAtMs(
+      `${region} traffic`,
+      (limit) => limit !== "rerouting" || hasUsedFallback(run, region),
+    ),
+  }));
+  if (regions.every(({ reroutedAtMs }) => reroutedAtMs === Infinity)) {
+    return [];
+  }
+  return regions.flatMap((from) =>
+    regions
+      .filter((to) => to !== from)
+      .map((to) => {
+        const limitedAtMs = Math.min(from.limitedAtMs, to.limitedAtMs);
+        const byReceiver = to.datacenters.map((it) => trafficOf(run, scope, from.datacenters, it, limitedAtMs));
+        return rowOf({ from: from.region, to: to.region }, scope, {
+          bytes: sumOfEstimates(byReceiver.map(({ bytes }) => bytes)),
+          busyMs: byReceiver.map(({ busyMs }) => busyMs).reduce(largerOf),
+        });
+      }),
+  );
+}
+
+/** Whether a replica of the region has pulled the log from a third region, which never was the primary one. */
+function hasUsedFallback({ load }: SampledRun, region: string): boolean {
+  const { replicas } = load.backlogs;
+  const usual = new Set([region, ...replicas.flatMap(({ hasLed, record }) => (hasLed ? record.region : []))]);
+  return replicas.some(
+    ({ record, sources }) => record.region === region && [...sources].some((it) => !usual.has(it.record.region)),
+  );
+}
+
+/**
+ * What some datacenters of one region send to a datacenter.
+ * @param limitedAtMs from this time on the traffic is unknown; Infinity gives the traffic with the routes of this run
+ */
+function trafficOf(
   run: SampledRun,
   scope: Scope,
-  { from, to }: Record<"from" | "to", string>,
-  reroutedAtMs: number = reroutedAtMsOf(run, [from, to]),
-): LinkTraffic {
-  const uncertainty = new RowUncertainty();
-  const areVoters = run.load.backlogs.replicas.every(
-    (it) => ![from, to].includes(it.datacenter) || it.status?.role !== "learner",
-  );
+  senders: readonly string[],
+  to: string,
+  limitedAtMs: number,
+): Traffic {
+  const isVoter = (datacenter: string): boolean =>
+    run.load.backlogs.replicas.every((it) => it.datacenter !== datacenter || it.status?.role !== "learner");
+  const areVoters = isVoter(to) && senders.some(isVoter);
   const streams = new Set(
     run.load.demand.activities.flatMap((it) => (areVoters && it.kind === "strongRead" ? it.stream : [])),
   );
   const unconfirmed = sumOf(
     [...streams],
-    (it) => totalOf(run, scope, `due ${it}`).value - totalOf(run, scope, `simulated ${it}`).value,
+    (it) => totalOf(run, scope, [`due ${it}`]).value - totalOf(run, scope, [`simulated ${it}`]).value,
   );
   const receiver = run.record.replicas.findIndex(({ datacenter }) => datacenter === to);
   const steps = run.curves
     .stepsIn(receiver, { fromMs: 0, toMs: run.endMs })
-    .filter(({ load }) => load.isSteady && load.state.limitedBy?.source === from && load.state.limitedBy.target === to);
+    .filter(
+      ({ load: { isSteady, state } }) =>
+        isSteady && state.limitedBy?.target === to && senders.includes(state.limitedBy.source),
+    );
   // The log's capacity is what headers and other traffic leave of the link. Other traffic continues while no entries wait.
   const busyMsIn = (step: LinkStep, busyShare: number): number =>
     lengthMsOf(step) * (busyShare + (1 - busyShare) * linkOf(step).otherShare);
   const bytesIn = (step: LinkStep, busyShare: number): number => busyMsIn(step, busyShare) * linkOf(step).bytesPerMs;
-  const sampled = boundedFrom(reroutedAtMs, scope, (it) =>
-    totalOf(run, it, `bytes ${from} ${to}`, modelledUseOf(steps, bytesIn)),
+  const estimate = (counters: readonly CounterName[], useIn: typeof bytesIn): Estimate =>
+    boundedFrom(limitedAtMs, scope, (it) => totalOf(run, it, counters, modelledUseOf(steps, useIn)));
+  const sampled = estimate(
+    senders.map((from) => `bytes ${from} ${to}` as const),
+    bytesIn,
   );
   const bytes = widened(sampled, 0, READ_INDEX_BYTES * unconfirmed);
-  const busyMs = boundedFrom(reroutedAtMs, scope, (it) =>
-    totalOf(run, it, `busyMs ${from} ${to}`, modelledUseOf(steps, busyMsIn)),
-  );
-  const utilization = times(
-    { ...busyMs, high: busyMs.high * (bytes.high / sampled.high || 1) },
-    100 / durationMsOf(scope),
-  );
+  // The senders share one link, and each reports the busy time of all.
+  const busyMs = senders.map((from) => estimate([`busyMs ${from} ${to}`], busyMsIn)).reduce(largerOf);
+  return { bytes, busyMs: { ...busyMs, high: busyMs.high * (bytes.high / sampled.high || 1) } };
+}
+
+function rowOf(ends: LinkEnds, scope: Scope, { bytes, busyMs }: Traffic): LinkTraffic {
+  const uncertainty = new RowUncertainty();
   return {
-    from,
-    to,
+    ...ends,
     bytes: uncertainty.count("bytes", bytes),
     bytesPerSecond: uncertainty.count("bytesPerSecond", times(bytes, 1e3 / durationMsOf(scope))),
-    utilizationPercent: uncertainty.utilization(utilization),
+    utilizationPercent: uncertainty.utilization(times(busyMs, 100 / durationMsOf(scope))),
     uncertainty: uncertainty.ranges,
   };
 }
@@ -176,7 +238,7 @@ export function estimateMachine(run: SampledRun, scope: Scope, { datacenter, res
     run.requestQueues.find((it) => it.resource.place === datacenter && it.resource.kind === resource) ?? {};
   const modelled = modelledUseOf(steps, (step, busyShare) => busyShare * lengthMsOf(step));
   const busyMs = boundedFrom(reroutedAtMsOf(run, [datacenter]), scope, (it) =>
-    totalOf(run, it, `${resource} ${datacenter}`, modelled),
+    totalOf(run, it, [`${resource} ${datacenter}`], modelled),
   );
   const percent = times(busyMs, 100 / durationMsOf(scope));
   return {
@@ -249,13 +311,8 @@ function findRise(run: SampledRun, phase: PlacedPhase, replica: number, sources:
     return null;
   }
   const { fromMs, toMs, source } = median;
-  const ends = { from: source, to };
-  const { bytes: _bytes, ...link } = estimateLink(
-    run,
-    { ...run.scopeOf([]), intervals: [{ fromMs, toMs }] },
-    ends,
-    Infinity,
-  );
+  const scope = { ...run.scopeOf([]), intervals: [{ fromMs, toMs }] };
+  const { bytes: _bytes, ...link } = rowOf({ from: source, to }, scope, trafficOf(run, scope, [source], to, Infinity));
   const growth = spreadOf(found.map((it) => (1e3 * it.bytes) / (it.bytes + it.capacityBytes)));
 
   const uncertainty = new RowUncertainty();
@@ -273,12 +330,12 @@ function findRise(run: SampledRun, phase: PlacedPhase, replica: number, sources:
   };
 }
 
-/** Null unless it is more than a queue with a steady state fluctuates. */
+/** The largest growth of the backlog in one repetition; null if it is within the fluctuation of a stable queue. */
 export function largestRiseOf(steps: readonly LinkStep[], repetition: number): Rise | null {
   let lowest: { readonly step: LinkStep; readonly bytes: number } | null = null;
   let largest: Rise | null = null;
   let limitedAtMs = -Infinity;
-  // Of all steps, since a single one may have no entry.
+  // The mean size of an entry over all steps, since a single step may have no entry.
   const entryBytes = sumOf(steps, ({ load }) => load.work) / sumOf(steps, ({ load }) => load.entries) || 0;
   for (const step of steps) {
     const { fromMs, toMs } = step;
@@ -316,7 +373,8 @@ function simulatedSaturation(run: SampledRun, links: readonly LinkLog[]): readon
   return findSaturation(record, links, phases).flatMap((row) => {
     const [fromMs = 0, toMs = 0] = [row.fromMs, row.toMs].map((ms = 0) => run.scenarioMsOf(record.originAtMs + ms));
     const replica = record.replicas.findIndex(({ datacenter }) => datacenter === row.to);
-    // The model did not follow this backlog from its start, so its growth at full size is unknown: from none, to a replica that stands still.
+    // The model did not follow this backlog from its start, so the growth of lag is unknown. It is at most 1,000 ms per second, if the
+    // replica receives nothing.
     const uncertainty = { lagGrowthMsPerSecond: [0, 1_000] } as const;
     return curves.isCalculatedIn(replica, { fromMs, toMs: fromMs }) ? [] : { ...row, fromMs, toMs, uncertainty };
   });

@@ -10,7 +10,7 @@ import type { MatchedPart } from "./match-windows.ts";
 import type { QueuedOperations } from "./queued-operations.ts";
 import { hasResends, type RequestQueue, type RequestStep } from "./request-queues.ts";
 
-/** docs/reference/sampled-runs.md lists the same limits. A request that may wait in a queue for any time may also time out: `failed`. */
+/** docs/reference/sampled-runs.md groups these limits into families. A request that may wait in a queue for any time may also time out: `failed`. */
 export const LIMITS = {
   pileUp: { effects: ["slower", "failed"], reason: "operations were piling up when time was skipped" },
   sharedLink: {
@@ -104,7 +104,7 @@ export const LIMITS = {
   },
   conflicts: { effects: ["slower"], reason: "transactions that conflict behind a busy queue are retried" },
   deliveries: { effects: ["slower"], reason: "messages may wait through skipped time" },
-  rerouting: { effects: ["slower"], reason: "after a fault, chance decides which links and machines carry it" },
+  rerouting: { effects: ["slower"], reason: "after a fault, chance decides which datacenters carry it" },
 } as const;
 
 export type Limit = keyof typeof LIMITS;
