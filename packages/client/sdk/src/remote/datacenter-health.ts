@@ -1,5 +1,5 @@
 // What one datacenter can serve for this client now: local reads (`reach`), and operations that need the leader (`leaderPath`).
-// This record is the client's only memory of failures. Outcomes, pings and probes update it, and it does not expire with time.
+// This record is the client's only memory of failures. Outcomes, pings and probes update it through its methods, and it does not expire with time.
 import type { KvorumError } from "@kvorum/base";
 import { type Bookmark, bookmarkOf, type Operation, type Outcome } from "@kvorum/kv";
 import { AGE_PROOF_MARGIN_MS } from "../limits.ts";
@@ -12,20 +12,43 @@ export type Reach =
   | { readonly status: "reconnecting"; readonly rttMs: number; readonly sinceMs: number; readonly isConnected: boolean }
   | { readonly status: "down"; readonly error: KvorumError };
 
+/** Whether a datacenter leads, or can forward to the leader. */
+type LeaderPath = "unknown" | "working" | "failed";
+
 export class DatacenterHealth {
-  reach: Reach = { status: "unmeasured" };
-  /** Whether the datacenter leads, or can forward to the leader. */
-  leaderPath: "unknown" | "working" | "failed" = "unknown";
-  /** The duration of the latest successful probe of that path. */
-  leaderPathMs: number | null = null;
-  /** Counts of successes, by which a ping or probe can tell that it timed out only because it was queued behind operations. */
-  successes = 0;
-  leaderSuccesses = 0;
+  #reach: Reach = { status: "unmeasured" };
+  #leaderPath: LeaderPath = "unknown";
+  #leaderPathMs: number | null = null;
+  #successes = 0;
+  #leaderSuccesses = 0;
   /** What the replica is known to have. It serves such reads even without a path to the leader. */
   #position: Bookmark | null = null;
   #freshAsOfMs = Number.NEGATIVE_INFINITY;
   /** Without that path, a replica may still get the log through another region. `behind`: not soon enough for this client's reads. */
   #replication: "unproven" | "following" | "behind" = "unproven";
+
+  get reach(): Reach {
+    return this.#reach;
+  }
+
+  get leaderPath(): LeaderPath {
+    return this.#leaderPath;
+  }
+
+  /** The duration of the latest successful probe of that path. */
+  get leaderPathMs(): number | null {
+    return this.#leaderPathMs;
+  }
+
+  /** If this count grew while a ping timed out, the ping was only queued behind operations. */
+  get successes(): number {
+    return this.#successes;
+  }
+
+  /** The same for a probe, counting only what reached the leader. */
+  get leaderSuccesses(): number {
+    return this.#leaderSuccesses;
+  }
 
   /** A write must not be sent before there is a connection: if the node has gone, its outcome would be unknown. */
   get isConnected(): boolean {
@@ -55,10 +78,52 @@ export class DatacenterHealth {
     return consistency?.level === "eventual";
   }
 
-  recordLeaderReached(): void {
-    this.leaderPath = "working";
-    this.leaderSuccesses++;
+  /** Replaces the round-trip time with that of a complete measurement. */
+  recordMeasured(rttMs: number): void {
+    this.#reach = { status: "live", rttMs };
+  }
+
+  /** A single ping may include a connection set-up or a delay spike, so it can only lower the round-trip time. */
+  recordPong(rttMs: number): void {
+    this.recordMeasured("rttMs" in this.#reach ? Math.min(this.#reach.rttMs, rttMs) : rttMs);
+  }
+
+  recordDown(error: KvorumError): void {
+    this.#reach = { status: "down", error };
+  }
+
+  /** Records that an idle client is opening a new connection. A datacenter that was down stays down. */
+  recordReconnecting(nowMs: number): void {
+    if (this.#reach.status === "live") {
+      this.#reach = { status: "reconnecting", rttMs: this.#reach.rttMs, sinceMs: nowMs, isConnected: false };
+    }
+  }
+
+  /** Records that the new connection is open, although the node has not responded on it yet. */
+  recordConnected(): void {
+    if (this.#reach.status === "reconnecting") {
+      this.#reach = { ...this.#reach, isConnected: true };
+    }
+  }
+
+  recordSuccess(): void {
+    this.#successes++;
+  }
+
+  /** @param probeMs how long it took, if it was a probe */
+  recordLeaderReached(probeMs?: number): void {
+    this.#leaderPath = "working";
+    this.#leaderPathMs = probeMs ?? this.#leaderPathMs;
+    this.#leaderSuccesses++;
     this.#replication = "unproven";
+  }
+
+  recordLeaderPathFailed(): void {
+    this.#leaderPath = "failed";
+  }
+
+  forgetLeaderPath(): void {
+    this.#leaderPath = "unknown";
   }
 
   recordLocalRead(outcome: Extract<Outcome, { readonly kind: "read" }>, nowMs: number): void {

@@ -39,12 +39,16 @@ export function abandonedOutcome(
   why: {
     readonly code: "deadline_exceeded" | "closed";
     readonly text: string;
-    readonly down: string;
+    readonly passedOver: string;
     readonly isAnyLive: boolean;
   },
 ): Outcome {
-  const tried = triedBy(pending, why.down);
-  const message = `${nameOfOperation(pending.operation)} ${why.text}${tried === "" ? "" : `; tried ${tried}`}`;
+  const tried = triedBy(pending);
+  const message = [
+    `${nameOfOperation(pending.operation)} ${why.text}`,
+    ...(tried === "" ? [] : [`tried ${tried}`]),
+    ...(why.passedOver === "" ? [] : [`passed over ${why.passedOver}`]),
+  ].join("; ");
   if (changesData(pending.operation) && (pending.outcomeUnknown || pending.session !== null)) {
     return failedOutcome("outcome_unknown", message);
   }
@@ -60,7 +64,7 @@ export function abandonedOutcome(
   return failedOutcome(pending.attempts?.wasFenced ? "region_fenced" : "deadline_exceeded", message);
 }
 
-function triedBy(pending: PendingOperation, down: string): string {
+function triedBy(pending: PendingOperation): string {
   const waiting = pending.session === null ? "" : `${pending.session.datacenter} (sent, no answer yet)`;
-  return [pending.attempts?.toString() ?? "", waiting, down].filter((clause) => clause !== "").join(", ");
+  return [pending.attempts?.toString() ?? "", waiting].filter((clause) => clause !== "").join(", ");
 }

@@ -45,9 +45,10 @@ export class LeaderProber {
     if (!this.isEnabled || this.#inFlight.has(remote) || ageMs < (latest?.wasRefused ? REMEASURE_MS : intervalMs)) {
       return;
     }
-    // An old success must not attract a detour. And where probes are refused, only an operation can show a recovery.
+    // An outdated success is forgotten, so that no detour relies on it. So is the state of a path that refuses probes, since only an
+    // operation can test it.
     if (latest?.wasRefused || (remote.health.leaderPath === "working" && ageMs > 2 * DETOUR_PROBE_MS)) {
-      remote.health.leaderPath = "unknown";
+      remote.health.forgetLeaderPath();
     }
     this.#send(remote);
   }
@@ -80,7 +81,7 @@ export class LeaderProber {
         health.recordLocalReadLate();
       }
       if (health.leaderSuccesses === leaderSuccesses) {
-        health.leaderPath = "failed";
+        health.recordLeaderPathFailed();
       }
     };
     const end = (): void => {
@@ -95,8 +96,7 @@ export class LeaderProber {
       }
       end();
       if (outcome?.kind === "read") {
-        health.leaderPathMs = clock.nowMs() - atMs;
-        health.recordLeaderReached();
+        health.recordLeaderReached(clock.nowMs() - atMs);
         onLeader(outcome.provenance.datacenter);
       } else if (outcome?.kind === "failed" && !isTransient(outcome.code)) {
         this.#latest.set(remote, { atMs, wasRefused: true });
@@ -104,7 +104,7 @@ export class LeaderProber {
         fail();
       }
     };
-    // A late path counts as failed until it responds, except for the direct one: a slow link to the leader is kept.
+    // A path whose probe is late counts as failed until it responds. The leader's own is exempt, since the client uses it however slow it is.
     const lateMs = LATE_MS + Math.max(health.rttMs, health.leaderPathMs ?? 0);
     const cancelLate = clock.callAfter(lateMs, () => isLeader(remote) || fail(), { unref: true });
     const cancelTimeout = clock.callAfter(PROBE_TIMEOUT_MS + health.rttMs, () => settle(), { unref: true });

@@ -87,7 +87,7 @@ export class RemoteDatacenter {
     try {
       let rttMs = await this.#rttMs();
       const before = health.reach;
-      health.reach = { status: "live", rttMs: "rttMs" in before ? Math.min(before.rttMs, rttMs) : rttMs };
+      health.recordPong(rttMs);
       if (before.status === "down" || before.status === "reconnecting") {
         onRecovered();
       }
@@ -96,12 +96,12 @@ export class RemoteDatacenter {
         rttMs = Math.min(rttMs, await this.#rttMs());
       }
       if (pings > 1) {
-        health.reach = { status: "live", rttMs };
+        health.recordMeasured(rttMs);
       }
     } catch (thrown) {
       const error = KvorumError.from(thrown);
       if (error.code !== "deadline_exceeded" || health.successes === successes) {
-        health.reach = { status: "down", error };
+        health.recordDown(error);
       }
     } finally {
       this.#measurement = null;

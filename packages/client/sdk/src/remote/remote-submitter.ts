@@ -279,7 +279,7 @@ export class RemoteSubmitter implements Submitter {
     assert(sequence !== null, "an admitted commit has its sequence");
     const commitId = { clientId: this.clientId, sequence, finishedBelow: this.#sequence.finishedBelow };
     const write = { ...operation.write, commitId };
-    // A rest pattern is slow, so it is used only where there is an encoded command to drop: that lacks the commit id.
+    // An encoded command lacks the commit id, so it must be dropped. A rest pattern is slow, so only that case uses one.
     if (operation.command === undefined) {
       return { ...operation, write, timeoutMs };
     }
@@ -403,8 +403,8 @@ export class RemoteSubmitter implements Submitter {
   }
 
   #giveUp(pending: PendingOperation, code: "deadline_exceeded" | "closed", text: string): void {
-    const reach = { down: this.#router.describeDown(), isAnyLive: this.#router.isAnyLive };
-    const outcome = abandonedOutcome(pending, { code, text, ...reach });
+    const passedOver = code === "closed" ? "" : this.#router.describePassedOver(pending);
+    const outcome = abandonedOutcome(pending, { code, text, passedOver, isAnyLive: this.#router.isAnyLive });
     pending.session?.forget(pending, { overdue: code === "deadline_exceeded" });
     this.#settle(pending, outcome);
   }

@@ -26,6 +26,7 @@ import { diagnose } from "./failure.ts";
 import { HistoryPin } from "./history-pin.ts";
 import { JitteredSchedule } from "./jittered-schedule.ts";
 import { LeaderProber } from "./leader-prober.ts";
+import { describePassedOver, describeReasons, reasonOfUnreachable } from "./passed-over.ts";
 import type { PendingOperation } from "./pending-operation.ts";
 import { RemoteDatacenter } from "./remote-datacenter.ts";
 import { findReplacement } from "./replaced-history.ts";
@@ -46,7 +47,10 @@ export class DatacenterRouter {
   readonly #prober: LeaderProber;
   /** The last reported leader; null if unknown. */
   #leader: DatacenterId | null;
-  /** Whether the leader was needed since the last recheck, in the interval before it, or in neither, so that it may have changed unnoticed. */
+  /**
+   * When an operation last needed the leader: since the last recheck (`current`), in the interval before it (`recent`), or earlier
+   * (`paused`). In the last case the leader may have changed unnoticed.
+   */
   #leaderUse: "current" | "recent" | "paused" = "recent";
   /** Set if a check of all datacenters was requested too soon after the last one. */
   #isCheckDue = false;
@@ -67,7 +71,7 @@ export class DatacenterRouter {
     const router = new DatacenterRouter(options, discovery.view, discovery);
     await router.#measureFirst(deadlineAtMs);
     if (router.nearest === null) {
-      const reasons = router.describeDown() || "no ping was answered";
+      const reasons = describeReasons(router.#datacenters, reasonOfUnreachable);
       router.lifecycle.close();
       throw new KvorumError("unreachable", `no datacenter was ready within ${options.timeoutMs} ms: ${reasons}`);
     }
@@ -82,7 +86,12 @@ export class DatacenterRouter {
   ): DatacenterRouter {
     const router = new DatacenterRouter(options, view, null);
     for (const remote of router.#datacenters) {
-      remote.health.reach = reachOf(remote.datacenter);
+      const reach = reachOf(remote.datacenter);
+      if (reach.status === "down") {
+        remote.health.recordDown(reach.error);
+      } else if (reach.status !== "unmeasured") {
+        remote.health.recordMeasured(reach.rttMs);
+      }
     }
     router.#rank();
     router.#scheduleRecheck();
@@ -136,7 +145,8 @@ export class DatacenterRouter {
   /** Why an operation that waits at `target` should be retried now; undefined if it should keep waiting. */
   findReasonToRetry(target: RemoteDatacenter, pending: PendingOperation): KvorumError | undefined {
     const { reach, leaderPath } = target.health;
-    // A forwarded long poll gives no sign when its path fails, and it moves only to a path that is known to work.
+    // A forwarded long poll does not notice that its path has failed, so the path is probed. After a failure the others are probed
+    // too, since the poll moves only to one that works.
     if (pending.poll && pending.mayBeForwarded && target !== this.#table.leader) {
       for (const remote of leaderPath === "failed" ? this.#table.ranked : [target]) {
         this.#prober.probe(remote, DETOUR_PROBE_MS);
@@ -150,7 +160,7 @@ export class DatacenterRouter {
 
   reportSuccess({ health }: RemoteDatacenter, operation: Operation, outcome: Outcome): void {
     this.pin.confirm();
-    health.successes++;
+    health.recordSuccess();
     if (outcome.kind !== "read") {
       health.recordLeaderReached();
     } else if (outcome.provenance.strong) {
@@ -177,7 +187,7 @@ export class DatacenterRouter {
     if (failed === "node") {
       this.reportDown(target, error);
     } else if (failed === "leader_path") {
-      target.health.leaderPath = "failed";
+      target.health.recordLeaderPathFailed();
       if (route === "recent") {
         target.health.recordBehind(operation, this.#options.clock);
       }
@@ -205,7 +215,7 @@ export class DatacenterRouter {
 
   /** Marks a datacenter down until it responds to pings again. */
   reportDown(datacenter: RemoteDatacenter, error: KvorumError): void {
-    datacenter.health.reach = { status: "down", error };
+    datacenter.health.recordDown(error);
     datacenter.finding = { kind: "unknown" };
     this.#isViewSuspect = true;
     this.#rank();
@@ -214,14 +224,11 @@ export class DatacenterRouter {
     this.#scheduleRecheck(error.code === "replica_diverged" ? RECHECK_MS : RECHECK_SOON_MS);
   }
 
-  /** The unreachable datacenters, grouped by reason: "A and B (connection refused), C (…)". */
-  describeDown(): string {
-    const down = this.#datacenters.flatMap(({ datacenter, health: { reach } }) =>
-      reach.status === "down" ? [{ datacenter, reason: reach.error.details.reason ?? reach.error.message }] : [],
-    );
-    return [...Map.groupBy(down, ({ reason }) => reason)]
-      .map(([reason, alike]) => `${alike.map(({ datacenter }) => datacenter).join(" and ")} (${reason})`)
-      .join(", ");
+  /** For a timeout's error: why each datacenter was passed over; empty if none was. */
+  describePassedOver({ operation, session }: PendingOperation): string {
+    const { clock } = this.#options;
+    const target = session?.target;
+    return describePassedOver(this.#datacenters, { operation, target, table: this.#table, clock });
   }
 
   /** Whether the client may ping the nodes. */
@@ -254,26 +261,19 @@ export class DatacenterRouter {
   async #reconnect(datacenter: RemoteDatacenter): Promise<void> {
     const { health } = datacenter;
     datacenter.finding = { kind: "unknown" };
-    if (health.reach.status === "live") {
-      health.reach = {
-        status: "reconnecting",
-        rttMs: health.rttMs,
-        sinceMs: this.#options.clock.nowMs(),
-        isConnected: false,
-      };
-    }
+    health.recordReconnecting(this.#options.clock.nowMs());
     const measured = this.#measure(datacenter);
     datacenter.connection.onceConnected?.(() => {
       if (health.reach.status === "reconnecting") {
-        health.reach = { ...health.reach, isConnected: true };
+        health.recordConnected();
         this.#rank();
       }
     });
-    // A slow link to the leader is kept, so the leader gets the whole timeout of its ping.
+    // The client uses the leader however slow its link is, so the leader's ping gets its whole timeout.
     if (datacenter !== this.#table.leader) {
       await within(this.#options.clock, LATE_MS + CONNECT_ROUND_TRIPS * health.rttMs, measured);
       if (health.reach.status === "reconnecting") {
-        health.reach = { status: "down", error: new KvorumError("unreachable", "no response on a new connection") };
+        health.recordDown(new KvorumError("unreachable", "no response on a new connection"));
         this.#rank();
       }
     }

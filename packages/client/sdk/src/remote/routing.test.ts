@@ -261,3 +261,38 @@ test("remeasuring: clients that start together spread their pings over the perio
     kv.close();
   }
 });
+
+test.for([
+  ["strong", "us-east4-a (sent, no answer yet)", /asia-southeast1-a[^(]* \(not the leader\)/],
+  ["eventual", "asia-southeast1-a (sent, no answer yet)", /us-east4-a[^(]* \(not nearer than asia-southeast1-a\)/],
+] as const)(
+  "deadline: the error of a %s read says why each datacenter was passed over",
+  async ([consistency, tried, reason]) => {
+    const cluster = createLedFrom("us-east4-a");
+    cluster.kill("europe-west3-a");
+    const kv = await open(cluster, { timeoutMs: 1_000 });
+    await vi.advanceTimersByTimeAsync(1_000);
+    for (const place of cluster.datacenters) {
+      place.streamsStuck = true;
+    }
+    const { message } = await errorOf(kv.get(["a"], { consistency, timeoutMs: 100 }));
+    const [attempts, passedOver] = message.split("; passed over ");
+    expect(attempts).toContain(tried);
+    expect(passedOver).toMatch(reason);
+    expect(passedOver).toContain("europe-west3-a (connection refused)");
+    for (const { datacenter } of cluster.datacenters) {
+      expect(message.split(new RegExp(`(?<!than )${datacenter}`)), datacenter).toHaveLength(2);
+    }
+    kv.close();
+  },
+);
+
+test("deadline: the error names the datacenters that do not reach the leader", async () => {
+  const cluster = createLedFrom("us-east4-a");
+  const kv = await open(cluster, { timeoutMs: 3_000 });
+  for (const place of cluster.datacenters) {
+    place.refuses = "no_leader";
+  }
+  expect((await errorOf(kv.get(["a"]))).message).toMatch(/; passed over .*\(does not reach the leader\)$/);
+  kv.close();
+});
