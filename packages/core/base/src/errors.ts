@@ -26,7 +26,7 @@ export const ERROR_CODES = {
   invalid_config: {
     retryable: false,
     exitCode: 2,
-    when: "a topology, scenario or configuration file cannot be read or does not match its schema",
+    when: "a topology, scenario, setting or other input file cannot be read or is invalid; or the environment lacks what it asks for, such as a native module",
     remedy: "",
   },
   unauthenticated: {
@@ -38,7 +38,7 @@ export const ERROR_CODES = {
   permission_denied: {
     retryable: false,
     exitCode: 2,
-    when: "the caller's token lacks the required right, or access to the database",
+    when: "the caller's token lacks the required right or access to the database, or a peer's certificate names another datacenter",
     remedy: "use a token that has it; kvorum token list shows what each may do",
   },
   not_leader: {
@@ -56,7 +56,7 @@ export const ERROR_CODES = {
   deadline_exceeded: {
     retryable: true,
     exitCode: 3,
-    when: "an operation did not complete by its deadline; a commit was certainly not applied",
+    when: "an operation, or a command's wait for the cluster, did not complete in time; a commit was certainly not applied",
     remedy: "retry with a longer deadline, or read at a weaker consistency",
   },
   outcome_unknown: {
@@ -68,13 +68,13 @@ export const ERROR_CODES = {
   unreachable: {
     retryable: true,
     exitCode: 3,
-    when: "no datacenter of the cluster responds",
+    when: "no datacenter responds, or one that the command needs is down or not ready",
     remedy: "check the address and that the cluster runs (kvorum status)",
   },
   resource_exhausted: {
     retryable: true,
     exitCode: 3,
-    when: "a bounded queue is full",
+    when: "a queue is full, or a limit on concurrent operations, watches or backups is reached; or the datacenter cannot serve a backup or its log yet",
     remedy: "slow down and retry after a pause",
   },
   region_fenced: {
@@ -86,7 +86,7 @@ export const ERROR_CODES = {
   change_in_flight: {
     retryable: true,
     exitCode: 3,
-    when: "a membership change or leadership transfer is in progress, the leader was only just elected, or a command needs a higher cluster version",
+    when: "another change of members, leadership transfer or forced failover is in progress or came first; a transfer's target did not take over; the leader was only just elected; or a command needs a higher cluster version",
     remedy: "wait for it (kvorum status shows the configuration) and retry",
   },
   bookmark_lost: {
@@ -129,7 +129,7 @@ export const ERROR_CODES = {
   closed: {
     retryable: false,
     exitCode: 4,
-    when: "a client or store was used after close()",
+    when: "a client or store was used after close(), or a call was cancelled or still in flight when it was closed",
     remedy: "open it again",
   },
   function_failed: {
@@ -141,13 +141,13 @@ export const ERROR_CODES = {
   expectation_failed: {
     retryable: false,
     exitCode: 1,
-    when: "a check or an expectation of a scenario failed",
+    when: "a condition was checked and does not hold, and the message says which: a change of members or a forced failover was refused as unsafe; explore() found a failure; a command's write kept failing its checks; or the console already runs a scenario",
     remedy: "",
   },
   cluster_not_found: {
     retryable: false,
     exitCode: 3,
-    when: "no running cluster was found for this directory",
+    when: "no running cluster or Compose project was found for this directory, or Deno.openKv() was called before a cluster was routed to it",
     remedy: "start one with kvorum up, or name it with --cluster DIR",
   },
   port_busy: {
@@ -159,19 +159,19 @@ export const ERROR_CODES = {
   data_mismatch: {
     retryable: false,
     exitCode: 2,
-    when: "a data directory belongs to another datacenter, cluster or program",
+    when: "a data directory belongs to another datacenter, cluster or program, or holds an unfinished restore; or nodes or an archive have different histories",
     remedy: "point --data at this datacenter's own directory",
   },
   data_locked: {
     retryable: false,
     exitCode: 3,
-    when: "a data directory is in use by another running process",
+    when: "a data directory is in use by another process or store, or its cluster is already running",
     remedy: "",
   },
   data_corrupt: {
     retryable: false,
     exitCode: 4,
-    when: "bytes on disk fail their checksum in a place where a torn write cannot be the cause",
+    when: "a data directory, backup or archive fails a checksum, is incomplete or has an unknown format, and a torn write cannot be the cause",
     remedy:
       "a datacenter: keep its directory, and run kvorum doctor to learn whether another copy is healthy; a backup: use an earlier one",
   },
@@ -184,7 +184,7 @@ export const ERROR_CODES = {
   disk_failed: {
     retryable: false,
     exitCode: 4,
-    when: "a write or flush failed; it is never retried, because a second fsync may report success for lost data",
+    when: "a file could not be opened, read, written or flushed; a flush is never retried, because a second fsync may report success for lost data",
     remedy: "replace the disk, restart the node and let it catch up",
   },
   internal: {
