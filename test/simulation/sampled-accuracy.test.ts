@@ -97,6 +97,13 @@ test.for([
   expectAccuracy(await compareSeed(seed));
 });
 
+// Where the queue model starts, it dates the entries in flight by the mean rate of writes.
+test("sampling: a burst at the start of the queue model is known to be dated too early", {
+  tags: ["full"],
+}, async () => {
+  expect((await compareSeed(9724)).some(({ isWrong }) => isWrong)).toBe(true);
+});
+
 test(`sampling: seeds ${FIRST} to ${LAST} are right or bounds`, { tags: ["full"], timeout: TIMEOUT_MS }, async () => {
   const values: ComparedValue[] = [];
   const predictable: number[] = [];
