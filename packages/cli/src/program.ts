@@ -43,7 +43,7 @@ const DESCRIPTION =
   "A geo-replicated key-value store with the consistency model of Deno KV, and a simulator of one: " +
   "run a multi-region cluster on this machine, with real-world latency between its datacenters.";
 
-/** Each with an excerpt of its output, which is indented so that it cannot be read as a command. */
+/** Each example has an excerpt of its output, which is indented so that it cannot be read as a command. */
 const USES = `Compose up a multi-region cluster, with the primary region first:
   $ kvorum compose --topology us-east-1,eu-west-1,ap-south-1,sa-east-1 > compose.kvorum.yaml
   $ docker compose -f compose.kvorum.yaml up -d --build --wait

@@ -32,7 +32,7 @@ const CODES_OF_STATE: readonly ErrorCode[] = [
   "outcome_unknown",
 ];
 
-/** Asking an engine for its containers takes longer than most commands. */
+/** Asking Docker for its containers takes longer than most commands. */
 function isKnownAtOnce({ record }: AdviceRequest): boolean {
   return record.site.kind === "processes";
 }
@@ -98,7 +98,7 @@ async function explain(thrown: unknown, request: AdviceRequest): Promise<unknown
   }
   const { message, remedy, details } = obstacleError(obstacle, request, situation);
   if (request.wants === "eventual_read") {
-    // Any replica may answer it, so the replicas' own reasons come first.
+    // Any replica may answer this request, so the reasons that the replicas gave come first.
     return new KvorumError(thrown.code, `${thrown.message}; ${message}`, {
       remedy,
       details: { ...thrown.details, ...details },

@@ -4,7 +4,7 @@ import type { OutputOptions } from "../frame/run-command.ts";
 import { CliCommand } from "../input/options.ts";
 import type { CompareOptions } from "../report/report-commands.ts";
 
-// Report reading is part of the scenario runner; loaded on demand so that other commands start faster.
+// The report package is loaded on demand, so that other commands start faster.
 const load = () => import("../report/report-commands.ts");
 
 export function createReportCommand(context: CliContext): CliCommand {

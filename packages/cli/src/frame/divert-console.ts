@@ -4,7 +4,7 @@ import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 
 const IS_DIVERTED = "kvorum.isConsoleDiverted";
 
-/** Until the result is disposed; also in the workers that start meanwhile, if they call `inheritDivertedConsole`. */
+/** Diverts the console until the result is disposed. Workers that start meanwhile are diverted too, if they call `inheritDivertedConsole`. */
 export function divertConsole(): Disposable {
   const before = globalThis.console;
   globalThis.console = new Console(process.stderr);

@@ -112,7 +112,7 @@ export async function createScenario(
   };
 }
 
-/** As `$schema` wants it: a relative URL, or an absolute one for another Windows drive. */
+/** The form that `$schema` needs: a relative URL, or an absolute one for another Windows drive. */
 function schemaSeenFrom(place: string): string {
   const path = relative(place, join(LIBRARY_DIRECTORY, "schema.json"));
   if (isAbsolute(path)) {

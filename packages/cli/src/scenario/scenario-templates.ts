@@ -73,7 +73,7 @@ function flowText(value: unknown): string {
   return /^\w[\w.-]*$/.test(String(value)) ? String(value) : JSON.stringify(value);
 }
 
-/** A capitalized place is prose. In lower case it names a workload. */
+/** In the template, a capitalized place name is part of a sentence, and a lower-case one is part of a workload's name. */
 function withRegionsOf(topology: Topology, text: string): string {
   return text.replace(/(us-east4|virginia)|europe-west3|frankfurt/gi, (word, primary) => {
     const region = primary === undefined ? mustFindFarthest(topology).region : topology.primaryRegion;

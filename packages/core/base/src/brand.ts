@@ -10,7 +10,7 @@ export type Brand<T, Name extends string> = T & { readonly "~brand": Name };
 export type Term = Brand<number, "Term">;
 /** Position in the log, 1-based; 0 means "before the first entry". Safe integer below 2^48. */
 export type LogIndex = Brand<number, "LogIndex">;
-/** Lineage of the log, raised only by a forced region failover. 0..65535. */
+/** Lineage of the log, raised by a forced failover or a restore. 0..65535. */
 export type Epoch = Brand<number, "Epoch">;
 /** A failure domain with one replica, such as `us-east4-a`. */
 export type DatacenterId = Brand<string, "DatacenterId">;

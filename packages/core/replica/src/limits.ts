@@ -86,7 +86,7 @@ export const TRANSFER_WINDOW_BYTES_MIN = 8 * 1024;
 export const TRANSFER_BURST_BYTES = 4 * 1024 * 1024;
 /** A window may queue for this long beyond a round trip, in ms: twice the longest wait for a credit. */
 export const TRANSFER_QUEUE_MS = 200;
-/** A link that was full gets no such burst for this long, in ms. */
+/** After a link was full, its source does not use the burst window for this long, in ms. */
 export const CONGESTION_MEMORY_MS = 30_000;
 /**
  * Bounds of the silence after which a transfer with data outstanding has stalled, in ms: one 64 KiB frame at 22 kB/s, and at the
@@ -334,13 +334,13 @@ export const OTHER_HISTORY_SHOWN_MS = 30_000;
 
 /** The pings that fetch the peers' reports (leadership-guard.ts). */
 export const PEER_POLL = {
-  /** Between two pings to a peer whose answer is needed. */
+  /** The interval between two pings to a peer whose answer is needed. */
   roundMs: 200,
   /** A process waits this many rounds for its peers after its start: an intercontinental TLS connection and a ping fit. */
   startRounds: 10,
   /** A member that is missing from the settings has called again by then: twice the longest pause between two dials, and a connection. */
   unlistedCallerMs: 5_000,
-  /** A leader asks a peer that has been silent this long, which is as often as it sends idle heartbeats. */
+  /** A leader pings a peer that has been silent for this long. It equals the interval of idle heartbeats. */
   silenceMs: PEER_HEARTBEAT_IDLE_INTERVAL_MS,
 } as const;
 

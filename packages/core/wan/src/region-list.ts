@@ -48,7 +48,7 @@ export function isRegionList(text: string): boolean {
   return !isPath && (/[,;]/.test(text) || namesIn(text, []).some(isAboutRegions));
 }
 
-/** A name that means the same beside each of these belongs to one cloud. */
+/** A name belongs to one cloud if it resolves to the same region beside each of these regions. */
 const REGION_OF_EACH_CLOUD = ["us-east4", "us-east-1", "eastus"];
 
 function namesIn(text: string, known: readonly string[]): readonly string[] {

@@ -1,5 +1,6 @@
 // Finds the cloud regions that a name may mean: a code, a provider's display name, or a place. Lists of regions and the labels of
-// latency tables both resolve their names here. A name that is only similar means nothing: see suggest-place.ts.
+// latency tables both resolve their names here. A name that is only similar to one of those matches no region; suggest-place.ts offers
+// it as a suggestion.
 import { CLOUD_REGIONS, findCloud, PLACES } from "./region-places.ts";
 
 /** The form of AWS's display names, such as "Asia Pacific (Seoul)", as a slug. */
@@ -112,7 +113,7 @@ function preferred(regions: readonly string[], others: readonly string[]): reado
   ]);
 }
 
-/** The regions that pass the first test that any passes; all of them if none does. */
+/** Applies the tests in order, and returns the regions of the first test that matches any; all regions if no test does. */
 function narrow(regions: readonly string[], tests: readonly ((region: string) => boolean)[]): readonly string[] {
   return tests.map((test) => regions.filter(test)).find(({ length }) => length > 0) ?? regions;
 }

@@ -121,7 +121,10 @@ function keyResultToMessage([entry]: readonly KvEntry[]): MessageInit<KeyResult>
   return entry === undefined ? {} : { entry: entryToMessage(entry) };
 }
 
-/** The key is sent encoded and as parts, and a part of one encoded byte takes up to five. */
+/**
+ * An entry carries its key twice: encoded, and as a list of parts. The list takes up to five bytes per encoded byte, hence the factor
+ * of six.
+ */
 function entryBytesMax({ key, value }: KvEntry): number {
   return 6 * key.length + value.data.length + ENTRY_OVERHEAD_BYTES;
 }

@@ -24,7 +24,7 @@ export const UNSCALED = {
 } as const;
 /** On virtual time a run is sampled beyond this many operations, about a minute of CPU time. In a run of over an hour, heartbeats take as long. */
 export const SAMPLED_OPERATIONS_MIN = { short: 200_000, long: 20_000 } as const;
-/** The reads that a probe of the time to visible makes when it polls densely, about. */
+/** The approximate number of reads that one visibility probe makes when it polls densely. */
 export const VISIBILITY_PROBE_READS = 100;
 /** The ranks of a Zipf distribution that are tabulated, at 8 bytes each. An integral gives the others. */
 export const ZIPF_TABLE_KEYS_MAX = 1_000_000;
@@ -32,7 +32,7 @@ export const ZIPF_TABLE_KEYS_MAX = 1_000_000;
 export const SCALE_MAX = 100_000;
 /** A run's samples are further apart, in proportion, from this duration on, in ms: so their number is bounded. */
 export const FULLY_SAMPLED_MS_MAX = 1_800_000;
-/** Per second, about the most that a real leader served in docs/reference/benchmark.md. */
+/** About the most operations per second that a real leader served in docs/reference/benchmark.md. */
 export const PLAUSIBLE_OPERATIONS_PER_SECOND = 15_000;
 /** A CPU or a disk is saturated when it is busy for this share of at least this time, in ms. */
 export const MACHINE_SATURATION = { busyShare: 0.98, durationMsMin: 2_000 } as const;
@@ -103,7 +103,7 @@ export const STALL = {
   pacesMin: 2,
   /** A shorter interval counts as this, in ms, which bounds the number of estimated samples. */
   paceMsMin: 1,
-  /** The pace is an estimate, so a verdict must also hold this much further into the tail: at p92 for p90. */
+  /** The play's usual rate is an estimate, so an expectation must also pass this much further into the tail: one on p90 must pass at p92. */
   tailMargin: 0.8,
   /** A report warns of a stall from this length on, in ms, even if it decides no verdict. The spikes of a link are shorter. */
   warningMsMin: 250,
@@ -135,7 +135,7 @@ export const LINK_STAGGER_MS = 100;
 /** A link's samples are kept from this utilization on: well below a saturated one's. */
 export const BUSY_LINK_SHARE_MIN = 0.5;
 
-/** Between two reads of a node's journal, in ms: at most this much is lost if the node dies unannounced. */
+/** The interval between two reads of a node's journal, in ms. If the node crashes, at most this much of its journal is lost. */
 export const JOURNAL_INTERVAL_MS = 250;
 /** The timeout of one read of a journal, in ms. A paused node responds when it resumes, or to a later read. */
 export const JOURNAL_TIMEOUT_MS = 2_000;
@@ -286,7 +286,7 @@ export const SPACE_TIME_CANDIDATES = 32;
 /** Candidates come from this many newest entries: half of the traces that a node keeps. */
 export const SPACE_TIME_RECENT_ENTRIES = 4_000;
 
-/** Points of a series: what a phone can show, and a person follow. */
+/** Points of a series: as many as a chart can show on a phone. */
 export const SERIES_POINTS_MAX = 120;
 /** The finest bucket of a series, in ms. */
 export const SERIES_BUCKET_MS_MIN = 100;

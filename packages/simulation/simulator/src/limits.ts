@@ -126,7 +126,7 @@ export const CLIENT_CLOCK_WRONG_SHARE = 0.3;
 export const SEQUENCE = {
   writeIntervalMs: 500,
   operationTimeoutMs: 1_000,
-  /** A node is reachable once it has run, with its links up, for this long: an idle leader's poll, and a few round trips. */
+  /** A node counts as reachable once it has run with its links up for this long. That covers an idle leader's poll, and a few round trips. */
   reachableAfterMs: 4_000,
   /** An election, and the recovery of a voter, end within this time. */
   recoveryMs: 12_000,

@@ -6,7 +6,7 @@ export const FIND_SCAN_POINTS = 6;
 export const FIND_PRECISION = 0.03;
 /** Values around a predicted capacity that a search tries before it bisects: the two next to it, and one more if they agree. */
 export const FIND_PREDICTED_POINTS_MAX = 3;
-/** A utilization counts as proportional to a setting if the setting accounts for this share of it. Other load is the rest. */
+/** A utilization counts as proportional to a setting if the setting accounts for at least this share of it. */
 export const FIND_PROPORTIONAL_SHARE_MIN = 0.75;
 /** Ends a search whose boundary is at zero, where no relative precision is reached. */
 export const FIND_BISECTIONS_MAX = 10;

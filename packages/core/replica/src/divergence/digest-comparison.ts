@@ -27,7 +27,7 @@ interface Difference {
 }
 
 export type DigestVerdict =
-  /** No voter disagrees, or fewer than agree, in which case they have diverged. */
+  /** No voter contradicts this replica, or more voters agree with it than contradict it. The contradicting voters have then diverged. */
   | { readonly kind: "agrees" }
   /** Contradicted, and the deciding voters may still report. */
   | { readonly kind: "pending" }

@@ -68,7 +68,7 @@ type EpochRefused = Extract<ControlMessage, { readonly kind: "epoch_refused" }>;
  */
 export const PROBE_EPOCH = createEpoch(0);
 
-/** Ids follow the clock, so that a late answer to an earlier claim or process is not mistaken for a new one. */
+/** Claim ids are derived from the clock, so that a late answer to an earlier claim or process is not mistaken for a new one. */
 export function claimIdAt(now: InstantMs): number {
   return Math.floor(now * 1000) % 2 ** 31;
 }
@@ -263,7 +263,10 @@ export class EpochClaim {
     }
   }
 
-  /** Once every required datacenter has answered the probe, claims the first epoch after the highest reported whose region has. */
+  /**
+   * Once the datacenters that a claim needs have answered the probe, claims the first epoch above the highest reported one whose
+   * owning region has answered too.
+   */
   #claimIfAnswered(now: InstantMs): void {
     if (this.#epoch !== null || this.#refusal !== null || this.#missing(now, this.#seen).length > 0) {
       return;

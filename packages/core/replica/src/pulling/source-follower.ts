@@ -441,7 +441,7 @@ export class SourceFollower {
     }
   }
 
-  /** While the timer is overdue the process was not running, and that time says nothing about the link. */
+  /** An overdue timer means that this process was paused. That time must not count as silence of the link. */
   #delivered(subscription: Subscription, now: InstantMs): void {
     this.#timeouts.observeGap(Math.min(now, this.#wakeAtMs) - subscription.heardAtMs);
     subscription.delivered(now);

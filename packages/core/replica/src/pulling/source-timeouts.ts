@@ -47,7 +47,7 @@ export class SourceTimeouts {
   expireActive(active: Subscription, { now, asOfMs, hasBacklog, isVoter }: ActiveView): "silent" | "cut_off" | null {
     const waitMs = hasBacklog ? this.#progress.durationMs : 0;
     const freshAtMs = asOfMs > active.deliveredAtMs ? asOfMs : active.deliveredAtMs;
-    // A relay that is behind goes silent if it stops receiving. Those of earlier releases do not, hence the limit.
+    // A relay that is behind goes silent if it stops receiving. A relay of an earlier release keeps sending heartbeats, so the wait has a limit.
     const relayAgeMsMax = active.isSourceBehind ? PROGRESS_TIMEOUT_MS_MAX : SHIP_RELAY_AGE_MS_MAX;
     const isCutOff = now - freshAtMs > Math.max(waitMs, isVoter ? SHIP_VOTER_AGE_MS_MAX : relayAgeMsMax);
     if (!isCutOff && !active.isSilent(now, Math.max(waitMs, SHIP_SILENCE_MS_MAX))) {

@@ -85,7 +85,7 @@ export class Router {
     return this.#commands.proposedBytes;
   }
 
-  /** False if `serveReads` has nothing to do. A read that has expired is no longer open, but stays queued until then. */
+  /** False if `serveReads` has nothing to do. An expired read is no longer open, but stays queued until `serveReads` removes it. */
   get mayHaveReads(): boolean {
     return this.#open.size > 0 || this.#woken.length > 0 || !this.#reads.isEmpty;
   }

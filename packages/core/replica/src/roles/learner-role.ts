@@ -275,7 +275,7 @@ export class LearnerRole implements CommittedLog {
     const { log, readFloor } = this.#options;
     const { hardState } = log;
     const last = entries.at(-1);
-    // With an entry of its epoch, the missing term says as much as the mark (hardStateOfVoter).
+    // Once the log has an entry of this epoch, the mark is redundant: hardStateOfVoter infers the same from the missing term.
     if (isMarkedLost(hardState) && !(hardState.term === 0 && last?.epoch === this.epoch)) {
       return hardState;
     }

@@ -307,7 +307,7 @@ export function startsAsVoter({
   log,
   appliedIndex,
 }: Pick<RolesOptions, "self" | "membership" | "log" | "appliedIndex">): boolean {
-  // A voter with entries has a term, so this was a learner, though possibly a voter before it lost its disk.
+  // A voter with entries always has a term. So this replica was a learner, although it may have been a voter before it lost its disk.
   const wasLearner = log.hardState.term === 0 && log.lastIndex > 0;
   if (!membership.knowsItsEpoch || wasLearner) {
     return false;

@@ -70,8 +70,9 @@ export class SnapshotFetch {
   #pulls = 0;
   #pulledEnd = 0;
   #badChunks = 0;
-  /** The last message from the source; and the later of that and the last retry on timeout. */
+  /** When the source's last message arrived. */
   #heardAtMs: InstantMs;
+  /** When the retry timer last started: at that message, or at the last retry. */
   #stirredAtMs: InstantMs;
 
   constructor(options: SnapshotFetchOptions) {
@@ -149,7 +150,10 @@ export class SnapshotFetch {
     return this.#state;
   }
 
-  /** Shared by the timer and the check: a sum and a difference may round differently. */
+  /**
+   * When to retry the pull. The timer and `tick` both use this value: if each computed its own, floating-point rounding could fire the
+   * timer before `tick` finds the retry due.
+   */
   get #pullsAgainAtMs(): InstantMs {
     const hasTimedOut = this.#stirredAtMs > this.#heardAtMs;
     const timeoutMs = Math.min(this.#timeout.durationMs, SNAPSHOT_SOURCE_SILENCE_MS_MAX / 2);

@@ -1,5 +1,6 @@
 // How the nodes that respond can serve again without the others: by a forced failover that waits for the old primary's lease; else by one
-// that relies on the operator's word; else by a backup and a restore. The claim's own rule decides whether a failover can succeed.
+// that relies on the operator's assertion (--primary-down); else by a backup and a restore. The claim's own rule decides whether a
+// failover can succeed.
 import type { DatacenterId, Region } from "@kvorum/base";
 import { type Member, membersOf, votersOf } from "@kvorum/raft";
 import { canClaimSucceed, findLeader } from "@kvorum/replica";

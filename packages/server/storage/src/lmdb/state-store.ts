@@ -294,7 +294,7 @@ export class LmdbStateStore implements StateStore {
     }
   }
 
-  /** Needs no more space than the old checkpoint frees, so that deleting data recovers from a full disk. */
+  /** This step needs no more space than the old checkpoint frees, so that deleting data recovers from a full disk. */
   async #rewriteState(): Promise<void> {
     const { inUseBytes } = this.#measure();
     const isTight = !this.capacity.fitsEasily(2 * inUseBytes);

@@ -64,7 +64,10 @@ async function outcomeOf(intake: OperationIntake, caller: Caller, parse: () => O
   }
 }
 
-/** A take then returns empty before its caller gives up, and a write is not first proposed after that. */
+/**
+ * Limits the operation's timeout to the caller's deadline. A queue take then returns empty before the caller times out, and a write is
+ * not proposed after the deadline.
+ */
 function withinDeadline(operation: Operation, { deadlineAtMs }: Caller): Operation {
   const remainingMs = Math.max(0, deadlineAtMs - Date.now());
   return remainingMs < operation.timeoutMs ? { ...operation, timeoutMs: remainingMs } : operation;

@@ -4,7 +4,7 @@ import type { Operation, Outcome } from "@kvorum/kv";
 import type { FlowKind } from "@kvorum/measurements";
 import type { MessagePart, PeerMessage } from "@kvorum/replica";
 
-/** A message, or a part of a large one. Ends are datacenters, and regions for the clients in them. */
+/** A message, or a part of a large one. `from` and `to` each name a datacenter, or a client's region. */
 export interface SimMessage {
   readonly kind: FlowKind;
   readonly from: string;

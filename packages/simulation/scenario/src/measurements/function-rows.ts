@@ -66,7 +66,7 @@ export function functionChecks(records: readonly FunctionRecord[]): readonly Che
   });
 }
 
-/** A mistake in the script that would otherwise pass. Failures of the cluster are results, and expectations decide about them. */
+/** Finds a mistake in the script that would otherwise pass. Failures of the cluster are not mistakes: only an expectation fails on them. */
 function findUnmeasured(records: readonly FunctionRecord[]): string | null {
   if (records.some(({ hasWaitedOutside }) => hasWaitedOutside)) {
     return "it waited for something outside the cluster, such as a file, the network or crypto.subtle, so its latency on virtual time means nothing; replace that with a timer, or run without --on sim";

@@ -123,7 +123,7 @@ export class RunRecorder {
     // An operation that is rejected at once must not count as a fast one.
     const durationMs = Math.max(OPERATION_TIMEOUT_MS, endedAtMs - intendedAtMs);
     this.#count(sample, Infinity);
-    // Episodes are found in the series, and a function's own exception is none of the cluster's.
+    // Episodes are found in the series, so it must not count a function's own exception as a failure of the cluster.
     if (code !== "function_failed") {
       this.seriesOf(region).add("failed", kind, { atMs: intendedAtMs - this.#originAtMs, durationMs });
     }

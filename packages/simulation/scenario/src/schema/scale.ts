@@ -10,7 +10,7 @@ import { storedBytesOf } from "./volume.ts";
 /** What a stored key takes in memory beside its value, in bytes. */
 const KEY_BYTES = 100;
 
-/** The others depend on state that all of their operations build up, such as balances and counts. */
+/** Other kinds of workload cannot be sampled: they depend on state that all of their operations build up, such as balances and counts. */
 const SAMPLED_KINDS: readonly string[] = ["kv", "queue", "watch"];
 
 type Sized = Omit<CheckedScenario, "isPlayed">;

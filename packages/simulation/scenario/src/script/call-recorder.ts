@@ -43,7 +43,7 @@ export class CallRecorder implements CallSink {
     }
   }
 
-  /** Wraps the observer of a client. The long polls of watches and queue listeners are no calls. */
+  /** Wraps the observer of a client. The long polls of watches and queue listeners are not recorded as calls. */
   recording(client: ScriptClient, observer: KvObserver): KvObserver {
     const { host } = this.#options;
     const handlerTask = { ...client.owner, calls: this };

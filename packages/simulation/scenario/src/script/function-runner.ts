@@ -120,7 +120,7 @@ export class FunctionRunner implements FunctionPort {
     const { clock, recorder } = this.#options;
     const { intendedAtMs, hasFailedCall, outcome } = operation;
     const endedAtMs = clock.nowMs();
-    // The region's failures have the operation already if one of its calls failed.
+    // If one of the operation's calls failed, the region has already counted that failure.
     if (!hasFailedCall && outcome !== "failed") {
       recorder.failed({ region: record.region, kind: null, intendedAtMs, endedAtMs }, "function_failed");
     }

@@ -9,7 +9,10 @@ interface Label {
   readonly intendedAtMs: number;
 }
 
-/** Their time is that of a long poll, which is no call. The calls within them, such as the write that is watched, may be of any region. */
+/**
+ * These kinds of operation measure a long poll, which is not recorded as a call. The calls within them, such as the watched write, may
+ * be of any region.
+ */
 const KINDS_WITHOUT_CALLS: readonly OperationKind[] = ["watch", "queueDelivery"];
 
 export class Measurement implements CallSink {

@@ -30,7 +30,7 @@ export class PendingOperations {
         outcome.then(remove, remove);
         return outcome;
       },
-      // A message that arrives after the end is no work that the script forgot to await.
+      // A queue message that arrives after the end must not count as work that the script forgot to await.
       message: (call, handle) => {
         if (this.#isClosed) {
           return new Promise(() => {});

@@ -52,7 +52,10 @@ export interface ScriptHost {
   currentTask(): Task | undefined;
   run<T>(task: Task, work: () => T): T;
   describe(thrown: unknown): DescribedException;
-  /** Says that the run lets the script's code continue now: a call has ended, or an operation is due. Timers say so themselves. */
+  /**
+   * Records that the run is resuming the script's code, because a call has ended or an operation is due. Virtual timers record this
+   * themselves.
+   */
   wake(): void;
   /** Whether the calling code continues after a wait that virtual time does not know, such as for a file. Never in a live run. */
   hasWaitedOutside(): boolean;

@@ -160,7 +160,7 @@ export class BacklogCheck {
     return description;
   }
 
-  /** A transfer that is refused is no fault, and the checks apply all the same. */
+  /** If the transfer is refused, the checks still apply. */
   async #changeLeader(): Promise<void> {
     const { cluster } = this.#world;
     const leader = this.#leader;

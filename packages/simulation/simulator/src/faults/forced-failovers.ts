@@ -1,4 +1,5 @@
-// The forced failovers of a run, read from the final lineage: a claimant may crash before it responds, or end a later epoch than asked.
+// The forced failovers of a run, read from the final lineage. The claimants' responses would not do: a claimant may crash before it
+// responds, and the epoch that it ends may be later than the one that the operator meant.
 import { createLogIndex, type DatacenterId, type Epoch, type LogIndex, mustExist } from "@kvorum/base";
 import type { PrimaryLoss } from "@kvorum/cluster";
 import { decodeConfiguration, type Entry } from "@kvorum/raft";

@@ -142,7 +142,7 @@ export class SequenceRun {
     }
   }
 
-  /** Whether the last host event has had all its effects: a lease that is running out is no service. */
+  /** Whether the last host event has had all its effects. A leader whose lease is about to expire must not count as serving. */
   get #isSettled(): boolean {
     return this.#inFlight.size === 0 && this.#hosts.nowMs >= this.#hosts.disturbedAtMs + this.#settleMs;
   }

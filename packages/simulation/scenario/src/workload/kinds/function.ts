@@ -13,7 +13,7 @@ import type { WorkloadKind } from "../workload-kind.ts";
 /** The operation of a workload of kind `function`. It has ended when its promise has settled. */
 export type WorkloadFunction = (kv: ClusterKv, operation: WorkloadOperation) => Promise<unknown>;
 
-/** What tells one run of a workload's function from the others. */
+/** The context of one run of a workload's function. */
 export interface WorkloadOperation {
   /** The workload's `clientRegion`. */
   readonly region: string;

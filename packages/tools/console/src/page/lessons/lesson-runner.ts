@@ -138,7 +138,10 @@ export class LessonRunner {
     this.#reportedAtMs = seen.nowMs;
   }
 
-  /** Ends slow motion if the step is only waiting. Real time follows: faster, the step's next move could come too late. */
+  /**
+   * Ends slow motion once the step has only been waiting. The lesson then runs no faster than real time, since at a higher speed the
+   * step's next action could come too late.
+   */
   #endSlowMotionInTime(): () => void {
     let slowSinceMs: number | null = null;
     return effect(() => {
