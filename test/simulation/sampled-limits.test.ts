@@ -108,7 +108,7 @@ test("sampling: an election bounds the traffic of single links from then on, and
 });
 
 test.for([{ kind: "rolling-restart" }, { kind: "kill", target: "leader" }])(
-  "sampling: after a $kind, the traffic between two regions has a range that holds the whole run's",
+  "sampling: after a $kind, the log's traffic between two regions has a range that holds the whole run's",
   { tags: ["full"] },
   async (fault) => {
     const regions = [
@@ -127,7 +127,6 @@ test.for([{ kind: "rolling-restart" }, { kind: "kill", target: "leader" }])(
       ["link.bytes", { subject: "west → east" }],
       ["link.bytes", { subject: "west → east", phase: "after" }],
       ["link.utilizationPercent", { subject: "west → east" }],
-      ["shipped.kilobytesPerSecond", {}],
     ] as const) {
       const { low, high } = findResult(sampled, name, scope) ?? {};
       const value = Number(findResult(whole, name, scope)?.value);
@@ -135,7 +134,9 @@ test.for([{ kind: "rolling-restart" }, { kind: "kill", target: "leader" }])(
       expect(high, name).toBeGreaterThanOrEqual(value);
       expect(high, name).toBeLessThan(2 * value);
     }
-    expect(findResult(sampled, "link.bytes", { subject: "a → d" })?.high).toBe(Infinity);
+    for (const subject of ["a → d", "east → west"]) {
+      expect(findResult(sampled, "link.bytes", { subject })?.high, subject).toBe(Infinity);
+    }
   },
 );
 

@@ -137,13 +137,14 @@ export function estimateLink(run: SampledRun, scope: Scope, { from, to }: LinkEn
 }
 
 /**
- * The traffic between each two regions. The log crosses once, whichever datacenters send and receive it, so these totals have a
- * range even where a rerouting leaves only bounds for single links. Empty if nothing was rerouted: the links' ranges then add up.
+ * The traffic between each two regions. The log crosses once, whichever datacenters send and receive it, so its total has a range even
+ * where a rerouting leaves only bounds for single links. Empty if nothing was rerouted: the links' ranges then add up.
  */
 export function estimateRegionLinks(run: SampledRun, scope: Scope): readonly LinkTraffic[] {
   const regions = [...Map.groupBy(run.record.replicas, ({ region }): string => region)].map(([region, own]) => ({
     region,
     datacenters: own.map(({ datacenter }) => datacenter),
+    hasLed: run.load.backlogs.replicas.some((it) => it.record.region === region && it.hasLed),
     reroutedAtMs: run.limits.firstMetAtMs(`${region} traffic`, (limit) => limit === "rerouting"),
     // Resends and stalled replicas change how much is sent, and a fallback changes the regions that it passes.
     limitedAtMs: run.limits.firstMetAtMs(
@@ -158,7 +159,10 @@ export function estimateRegionLinks(run: SampledRun, scope: Scope): readonly Lin
     regions
       .filter((to) => to !== from)
       .map((to) => {
-        const limitedAtMs = Math.min(from.limitedAtMs, to.limitedAtMs);
+        // Any other direction carries acknowledgements, whose number depends on how many learners report to how many voters.
+        const carriesLog = from.hasLed && !to.hasLed;
+        const reroutedAtMs = carriesLog ? Infinity : Math.min(from.reroutedAtMs, to.reroutedAtMs);
+        const limitedAtMs = Math.min(from.limitedAtMs, to.limitedAtMs, reroutedAtMs);
         const byReceiver = to.datacenters.map((it) => trafficOf(run, scope, from.datacenters, it, limitedAtMs));
         return rowOf({ from: from.region, to: to.region }, scope, {
           bytes: sumOfEstimates(byReceiver.map(({ bytes }) => bytes)),
