@@ -73,12 +73,12 @@ export class SnapshotFetch {
   /** When the source's last message arrived. */
   #heardAtMs: InstantMs;
   /** When the retry timer last started: at that message, or at the last retry. */
-  #stirredAtMs: InstantMs;
+  #retryTimerStartedAtMs: InstantMs;
 
   constructor(options: SnapshotFetchOptions) {
     this.#options = options;
     this.#heardAtMs = options.now;
-    this.#stirredAtMs = options.now;
+    this.#retryTimerStartedAtMs = options.now;
   }
 
   get source(): DatacenterId {
@@ -95,7 +95,7 @@ export class SnapshotFetch {
 
   /** When `tick` is next due; immediately at first. */
   get wakeAtMs(): InstantMs {
-    return this.#pulls === 0 ? this.#stirredAtMs : this.#pullsAgainAtMs;
+    return this.#pulls === 0 ? this.#retryTimerStartedAtMs : this.#pullsAgainAtMs;
   }
 
   /**
@@ -129,7 +129,7 @@ export class SnapshotFetch {
     }
     this.#isInChunk = true;
     this.#heardAtMs = now;
-    this.#stirredAtMs = now;
+    this.#retryTimerStartedAtMs = now;
   }
 
   /** Sends the first pulls, retries on timeout, and abandons an unresponsive source. */
@@ -145,7 +145,7 @@ export class SnapshotFetch {
       // One chunk is enough to probe the link; the rest of the window is pulled when it arrives.
       this.#pulled.clear();
       this.#pull(this.#nextChunk);
-      this.#stirredAtMs = now;
+      this.#retryTimerStartedAtMs = now;
     }
     return this.#state;
   }
@@ -155,9 +155,9 @@ export class SnapshotFetch {
    * timer before `tick` finds the retry due.
    */
   get #pullsAgainAtMs(): InstantMs {
-    const hasTimedOut = this.#stirredAtMs > this.#heardAtMs;
+    const hasTimedOut = this.#retryTimerStartedAtMs > this.#heardAtMs;
     const timeoutMs = Math.min(this.#timeout.durationMs, SNAPSHOT_SOURCE_SILENCE_MS_MAX / 2);
-    return addMs(this.#stirredAtMs, hasTimedOut ? SNAPSHOT_RETRY_INTERVAL_MS : timeoutMs);
+    return addMs(this.#retryTimerStartedAtMs, hasTimedOut ? SNAPSHOT_RETRY_INTERVAL_MS : timeoutMs);
   }
 
   /** Whether the chunk is neither already received nor beyond the requested range. */

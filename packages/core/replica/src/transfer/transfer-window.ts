@@ -32,6 +32,7 @@ export class TransferWindow {
   #unloadedRttMs = Number.POSITIVE_INFINITY;
   #congestedAtMs = Number.NEGATIVE_INFINITY;
   #retriedUpTo = -1;
+  #isDrained = false;
 
   get sizeBytes(): number {
     return this.#sizeBytes;
@@ -44,7 +45,11 @@ export class TransferWindow {
 
   /** @param position a log index or a chunk number, higher than the earlier ones */
   sent(position: number, sizeBytes: number, now: InstantMs): void {
-    const isUnloaded = this.#inFlight.length === 0 || this.#sizeBytes === TRANSFER_WINDOW_BYTES_MIN;
+    // During a backlog, a message that is alone in flight may still wait behind another transfer, such as that of a former source.
+    // Taking that delay for the link's own would keep a queue of twice its length.
+    const isUnloaded =
+      (this.#isDrained && this.#inFlight.length === 0) || this.#sizeBytes === TRANSFER_WINDOW_BYTES_MIN;
+    this.#isDrained = false;
     this.#inFlightBytes += sizeBytes;
     this.#inFlight.push({ position, sizeBytes, sentAtMs: now, inFlightBytes: this.#inFlightBytes, isUnloaded });
   }
@@ -69,6 +74,7 @@ export class TransferWindow {
 
   /** The sender has nothing left. Unless the link was full of late, its next burst need not wait for the window to grow. */
   drained(now: InstantMs): void {
+    this.#isDrained = true;
     if (now - this.#congestedAtMs > CONGESTION_MEMORY_MS) {
       this.#sizeBytes = Math.max(this.#sizeBytes, TRANSFER_BURST_BYTES);
     }
