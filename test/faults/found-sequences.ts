@@ -154,7 +154,7 @@ export const FOUND_SEQUENCES: readonly FoundSequence[] = [
   },
   {
     name: "a disk that returns to its state from before a restore",
-    remedy: "remedy_restore",
+    remedy: "remedy_restore_again",
     seed: 951458,
     names: "a1 b1",
     script: "archive a1 7000; copy-disk a1 7000; restore a1 7000; roll-back a1 7000",

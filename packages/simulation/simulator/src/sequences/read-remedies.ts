@@ -17,6 +17,7 @@ export interface RepairStep {
     | "remove-if-lost"
     | "backup"
     | "restore"
+    | "restore-again"
     | "stop-other-hosts";
   readonly datacenters: readonly DatacenterId[];
 }
@@ -41,7 +42,8 @@ const PHRASES: readonly (readonly [RegExp, RepairStep["kind"]])[] = [
   [/kvorum datacenter add (\w+)/, "add"],
   [/if that host is lost for good.*kvorum datacenter remove NAME --force/, "remove-if-lost"],
   [/kvorum backup last-copy.backup --datacenter (\w+)/, "backup"],
-  [/kvorum restore last-copy.backup|from the same run of kvorum restore/, "restore"],
+  [/kvorum restore last-copy.backup/, "restore"],
+  [/from the same run of kvorum restore/, "restore-again"],
 ];
 
 /** The steps of a finding's remedy, in the order of its text. @param listed the datacenters that the operator has had */
@@ -51,7 +53,7 @@ export function readRemedy({ detail, remedy }: Finding, listed: readonly Datacen
   const found = PHRASES.flatMap(([phrase, kind]) => {
     const match = phrase.exec(remedy ?? "");
     const datacenters = namesIn(match?.[1] === undefined || match[1] === "NAME" ? detail.split(": ")[0] : match[1]);
-    return match === null || (datacenters.length === 0 && kind !== "restore")
+    return match === null || (datacenters.length === 0 && kind !== "restore" && kind !== "restore-again")
       ? []
       : [{ at: match.index, kind, datacenters }];
   });

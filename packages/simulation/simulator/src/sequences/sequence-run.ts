@@ -249,7 +249,7 @@ export class SequenceRun {
         const meant = datacenters.filter((name) => listed.get(name)?.isLost === (kind !== "start"));
         return meant.length === 0 ? [] : { kind: kind === "start" ? kind : "remove", datacenters: meant };
       }
-      return (kind === "backup" || kind === "restore") && !mayRestore ? [] : { kind, datacenters };
+      return ["backup", "restore", "restore-again"].includes(kind) && !mayRestore ? [] : { kind, datacenters };
     });
   }
 
@@ -282,6 +282,13 @@ export class SequenceRun {
       }
     } else if (kind === "backup" || kind === "restore") {
       await this.#useCopies(kind, datacenters);
+    } else if (kind === "restore-again") {
+      // The operator wants the restored history, whose indexes are the highest.
+      const [newest] = [...hosts.listed.values()].sort(
+        (a, b) => (b.status?.appliedIndex ?? 0) - (a.status?.appliedIndex ?? 0),
+      );
+      this.#copies.backUp(newest);
+      await this.#useCopies("restore", []);
     } else if (kind !== "remove-if-lost" && isCommand(kind)) {
       for (const datacenter of kind === "add" || kind === "remove" ? datacenters : datacenters.slice(0, 1)) {
         await this.#start({ kind, datacenter }, SEQUENCE.commandMsMax);
