@@ -45,7 +45,7 @@ test("up: a voter that is older than a learner gets the cause, and a remedy that
 
   expect(await place.run(...UP)).toMatchObject({
     exitCode: 3,
-    stderr: expect.stringMatching(/lack committed writes.*kvorum up --detach/s),
+    stderr: expect.stringMatching(/lacks committed writes.*kvorum up --detach/s),
   });
   const { exitCode, stderr } = await place.run(...UP, "--detach");
   expect(exitCode).toBe(3);

@@ -164,7 +164,7 @@ test("runbook: the primary region survives two lost regions, and writes once the
 test("runbook: a learner region survives two lost regions; the old primary returns, serves nothing, and is added again", async () => {
   await using cluster = await start(THREE_REGIONS);
   await Promise.all([cluster.stopNode("a"), cluster.stopNode("asia")]);
-  const advice = /stay down: run kvorum failover --to europe-west3 --force --primary-down/;
+  const advice = /a, asia are down and stay down.*run kvorum failover --to europe-west3 --force --primary-down/;
   await untilStatus(cluster, advice);
   expect(await cluster.json("failover", "--to", "europe-west3", "--force", "--primary-down")).toMatchObject({
     advice: expect.stringContaining("for each of a, asia"),
