@@ -12,27 +12,37 @@ const directory = mkdtempSync(join(tmpdir(), "kvorum-routes-"));
 
 afterAll(() => rmSync(directory, { recursive: true }));
 
-test("generated routes: no false pass, at most 1% false races, and at most 5% not checked", {
+test("generated routes: no false pass or wrong line, at most 1% false races, and at most 5% not checked", {
   timeout: routes.length * 20_000,
 }, async ({ annotate }) => {
-  const labels: Record<Verdict, string[]> = { right: [], "false pass": [], "false race": [], "not checked": [] };
+  const labels: Record<Verdict, string[]> = {
+    right: [],
+    "false pass": [],
+    "false race": [],
+    "wrong line": [],
+    "not checked": [],
+  };
   for (const route of routes) {
     const create = loadRoute(route, directory);
     expect(await breaksOnDeno(route, create), route.label).toBe(route.isRacy);
+    let started: ReturnType<typeof create> | undefined;
     const application: Application = (kv) => {
-      const { routes, onMessage } = create(kv);
+      started = create(kv);
+      const { routes, onMessage } = started;
       void (onMessage && kv.listenQueue(async (message) => void (await onMessage(message))));
       return routes;
     };
     const recording = await record(
       application,
       route.recorded.map((request) => request.join(" ")),
+      async () => await started?.settled(),
     );
     labels[verdictOf(route, await replay(application, recording, { runs: 24, isPairsOnly: true }))].push(route.label);
   }
   const summary = JSON.stringify({ ...labels, right: labels.right.length }, null, 2);
   await annotate(summary);
   expect(labels["false pass"].length, summary).toBe(0);
+  expect(labels["wrong line"].length, summary).toBe(0);
   expect(labels["false race"].length, summary).toBeLessThanOrEqual(0.01 * routes.length);
   expect(labels["not checked"].length, summary).toBeLessThanOrEqual(0.05 * routes.length);
 });

@@ -1,4 +1,5 @@
-// Draws routes whose answers are known. Each seed gives a racy route and its twin, which differs only by a check in its commit.
+// Draws routes whose answers are known. Each seed gives a racy route and its twin, which differs only by a check in its commit, or by
+// deciding inside the retry function.
 // An invariant confirms each answer on Deno's own store, so the oracle shares nothing with the search.
 import { writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -16,6 +17,8 @@ export interface GeneratedRoute {
   readonly isRacy: boolean;
   /** A CommonJS module that exports a RouteModule. */
   readonly source: string;
+  /** Of the decision outside a correct retry function. Absent if the route has no such function. */
+  readonly decisionLine?: number;
   /** Two requests that break the racy twin if they are concurrent: each a path and a body. */
   readonly rivals: readonly (readonly [path: string, body: string])[];
   readonly recorded: GeneratedRoute["rivals"];
@@ -27,11 +30,13 @@ export type RouteModule = (
 ) => {
   readonly routes: Routes;
   readonly onMessage?: (message: unknown) => Promise<unknown>;
+  /** Resolves when the work after the responses so far has ended. */
+  readonly settled: () => Promise<unknown>;
   /** After the two rivals. */
   readonly isIntact: () => Promise<boolean>;
 };
 
-export type Verdict = "right" | "false pass" | "false race" | "not checked";
+export type Verdict = "right" | "false pass" | "false race" | "wrong line" | "not checked";
 
 /** Source text. A pattern has read `own`, whose list is `old`, and stores the list `next` there. */
 interface Pattern {
@@ -106,6 +111,10 @@ const CONTENTS = {
   shuffle: "[...'abcdef'].map((card) => [Math.random(), card]).sort().map(([, card]) => card).join('')",
   // Like an id from a pool of random bytes, it depends on memory that outlives a run.
   pooled: "require('node:crypto').createHash('md5').update(String(ids++)).digest('hex')",
+  shuffledInPlace: "words.sort(() => Math.random() - 0.5)[0]",
+  roundRobin: "words[ids++ % 3]",
+  // Overlapping parts of a buffer that is refilled from Math.random().
+  buffered: `((ids %= 64) === 0 && (pool = Array.from({ length: 80 }, () => Math.floor(Math.random() * 36).toString(36)).join('')), 'id' + pool.slice(ids, ++ids + 10))`,
 };
 const EXPIRIES = { lasting: "{}", expiring: "{ expireIn: 3_600_000 }" };
 const RESPONSES = { nothing: "204", value: "next", link: "'/show/' + encodeURIComponent(fresh)" };
@@ -136,6 +145,27 @@ const MIDDLEWARE = {
     await kv.set(session.key, JSON.stringify({ ...JSON.parse(session.value ?? '{}'), seenAt: Date.now() }));`,
 };
 
+/** How a handler runs `work`, a function that returns the response. */
+const TIMINGS = {
+  awaited: "return await work();",
+  notAwaited: "void track(work()); return 202;",
+  waitUntil: "context.waitUntil(kv.get([NAME + '-log']).then(work)); return 202;",
+  timer: "void track(new Promise((done) => setTimeout(() => done(work()), 5))); return 202;",
+  timerBeforeCommit: "void track(work()); return 202;",
+  afterFileRead: "void track(require('node:fs/promises').readFile(__filename).then(work)); return 202;",
+};
+/** None changes what is stored. */
+const CACHES = {
+  uncached: "",
+  cachedSettings: "settings ??= await kv.get([NAME + '-settings']);",
+  cachedBriefly: `if (settings === undefined) {
+      settings = await kv.get([NAME + '-settings']);
+      setTimeout(() => { settings = undefined; }, 20).unref();
+    }`,
+  counted: "visits.set(side, (visits.get(side) ?? 0) + 1);",
+};
+const DECISION = "// the decision";
+
 export function twinsOf(seed: number): readonly GeneratedRoute[] {
   return [true, false].map((isRacy) => drawRoute(seed, isRacy));
 }
@@ -154,21 +184,24 @@ export async function breaksOnDeno({ rivals }: GeneratedRoute, create: RouteModu
   let arrivals = 0;
   const beforeCommit = async (): Promise<void> =>
     ++arrivals < rivals.length ? await bothHaveRead.promise : bothHaveRead.resolve();
-  const { routes, onMessage, isIntact } = create(
+  const { routes, onMessage, settled, isIntact } = create(
     Object.assign(kv, { enqueue: (it: unknown) => messages.push(it) }),
     beforeCommit,
   );
   await Promise.all(rivals.map(([path, body]) => routes[path]?.(body)));
+  await settled();
   while (messages.length > 0) {
     await Promise.all(messages.splice(0).map((message) => onMessage?.(message)));
   }
   return !(await isIntact().finally(() => kv.close()));
 }
 
-export function verdictOf({ name, isRacy }: GeneratedRoute, report: RaceReport): Verdict {
+export function verdictOf({ name, isRacy, decisionLine }: GeneratedRoute, report: RaceReport): Verdict {
   const isOwn = (text: string): boolean => new RegExp(`\\b${name}\\b`).test(text);
-  if (report.findings.some(({ kind, site, routes }) => kind === "race" && isOwn(site || routes.join()))) {
-    return isRacy ? "right" : "false race";
+  const races = report.findings.filter(({ kind, site, routes }) => kind === "race" && isOwn(site || routes.join()));
+  if (races.length > 0) {
+    const isLocated = decisionLine === undefined || races.every(({ site }) => site.endsWith(`:${decisionLine}`));
+    return isRacy ? (isLocated ? "right" : "wrong line") : "false race";
   }
   const isSearched = report.writeLines?.some((line) => line.isSearched && isOwn(line.site));
   if (!isSearched || report.notChecked.some(({ names }) => names.every(isOwn))) {
@@ -193,48 +226,93 @@ function drawRoute(seed: number, isRacy: boolean): GeneratedRoute {
   const [encode, decode] = pick(ENCODINGS);
   const shape = pick({ oneRoute: "one", oneRequest: "single", twoRoutes: "two", queue: "queue" });
   const isQueued = shape === "queue";
+  const [content, draw, expiry, response] = [pick(CONTENTS), pick(DRAWS), pick(EXPIRIES), pick(RESPONSES)];
+  const [retry, middleware, cache] = [pick(isQueued ? QUEUE_RETRIES : RETRIES), pick(MIDDLEWARE), pick(CACHES)];
+  const timing = isQueued || prng.float() < 0.4 ? TIMINGS.awaited : pick(TIMINGS);
+  const pause = choices.includes("timerBeforeCommit") ? "await new Promise((done) => setTimeout(done, 5));" : "";
+  const isShared = !isQueued && pick({ ownLoop: false, ownLoopToo: false, sharedRetry: true });
+  const ownKey = `[NAME, ${sides === "keys" ? "side" : "'left'"}]`;
   const checks = [...(sides === "keys" ? ["own"] : []), ...(isRacy ? [] : [sides === "keys" ? "other" : "own"])];
-  const source = `const { Buffer } = require("node:buffer");
-const zlib = require("node:zlib");
-const NAME = "${name}";
-let ids = 0;
-const encode = (it) => ${encode};
-const load = ({ value: it }) => (it === null ? [] : ${decode});
-const draw = () => ${pick(CONTENTS)};
-module.exports = (kv, beforeCommit) => {
-  let commits = 0;
-  async function update(job) {
+  const ownLoop = `async function update(job) {
     const { side } = job;
     const early = draw();
     for (;;) {
       const beforeRead = draw();
       ${isQueued ? "const done = await kv.get([NAME + '-done', job.id]); if (done.value) return;" : ""}
-      const own = await kv.get([NAME, ${sides === "keys" ? "side" : "'left'"}]);
+      const own = await kv.get(${ownKey});
       const old = load(own);
       ${read}
       if (${refuse}) return 409;
-      const fresh = ${pick(DRAWS)};
+      const fresh = ${draw};
       const next = ${next};
-      const write = kv.atomic().check(${checks}).set(own.key, encode(next), ${pick(EXPIRIES)})${write};
+      const write = kv.atomic().check(${checks}).set(own.key, encode(next), ${expiry})${write};
+      ${pause}
       await beforeCommit?.();
       if ((await write${isQueued ? ".check(done).set(done.key, true)" : ""}.commit()).ok) {
         commits++;
-        return ${pick(RESPONSES)};
+        return ${response};
       }
-      ${pick(isQueued ? QUEUE_RETRIES : RETRIES)}
+      ${retry}
+    }
+  }`;
+  const sharedRetry = `async function withRetries(key, plan) {
+    for (;;) {
+      const entry = await kv.get(key);
+      const { add, result } = await plan();
+      if (add === undefined) return result;
+      ${pause}
+      await beforeCommit?.();
+      if ((await add(kv.atomic().check(entry)).commit()).ok) {
+        commits++;
+        return result;
+      }
+      ${retry === RETRIES.recursion ? "return await withRetries(key, plan);" : retry}
     }
   }
+  async function decide(side, early) {
+    const beforeRead = draw();
+    const own = await kv.get(${ownKey});
+    const old = load(own);
+    ${read}
+    if (${refuse}) return { result: 409 };
+    const fresh = ${draw};
+    const next = ${next};
+    const add = (write) => write${sides === "keys" && !isRacy ? ".check(other)" : ""}.set(own.key, encode(next), ${expiry})${write};
+    return { add, result: ${response} };
+  }
+  async function update({ side }) {
+    const early = draw();
+    ${isRacy ? `const plan = await decide(side, early); ${DECISION}` : ""}
+    return await withRetries(${ownKey}, () => ${isRacy ? "plan" : "decide(side, early)"});
+  }`;
+  const source = `const { Buffer } = require("node:buffer");
+const zlib = require("node:zlib");
+const NAME = "${name}";
+const encode = (it) => ${encode};
+const load = ({ value: it }) => (it === null ? [] : ${decode});
+module.exports = (kv, beforeCommit) => {
+  let [commits, ids, pool, settings] = [0, 0];
+  const [visits, pending] = [new Map(), new Set()];
+  const words = ["apple", "brick", "cloud", "dance", "eagle"];
+  const draw = () => ${content};
+  const track = (work) => pending.add(work.catch(() => {}));
+  const context = { waitUntil: track };
+  ${isShared ? sharedRetry : ownLoop}
   async function handle(side) {
-    ${pick(MIDDLEWARE)}
-    ${isQueued ? "await kv.enqueue({ name: NAME, side, id: crypto.randomUUID() }); return 202;" : "return await update({ side });"}
+    ${cache}
+    ${middleware}
+    const work = () => update({ side });
+    ${isQueued ? "await kv.enqueue({ name: NAME, side, id: crypto.randomUUID() }); return 202;" : timing}
   }
   async function isIntact() {
     const left = load(await kv.get([NAME, "left"]));
     return ${intact};
   }
-  return { routes: { [NAME]: handle, [NAME + "/other"]: handle }, isIntact, ${isQueued ? "onMessage: update" : ""} };
+  const settled = () => Promise.all(pending);
+  return { routes: { [NAME]: handle, [NAME + "/other"]: handle }, settled, isIntact, ${isQueued ? "onMessage: update" : ""} };
 };
 `;
+  const decisionLine = source.split("\n").findIndex((line) => line.endsWith(DECISION)) + 1;
   const rivals = [
     [name, "left"],
     [shape === "two" ? `${name}/other` : name, sides === undefined ? "left" : "right"],
@@ -245,6 +323,7 @@ module.exports = (kv, beforeCommit) => {
     label: `seed ${seed}, ${isRacy ? "racy" : "safe"}: ${choices.join(" ")}`,
     isRacy,
     source,
+    ...(decisionLine > 0 && { decisionLine }),
     rivals,
     recorded,
   };

@@ -5,7 +5,6 @@ import { parseClientId } from "@kvorum/base";
 import type { RaceReport, SearchMessage, SearchRequest, SearchResult } from "@kvorum/explore/reports";
 import type { Recording, SavedHttp } from "@kvorum/hook/recording";
 import type { SentRequest } from "@kvorum/hook/replay";
-import type { CallEvent } from "@kvorum/profile";
 import { Kv, type KvParts } from "@kvorum/sdk";
 import { RequestCapture } from "../../packages/client/hook/src/dev/request-capture.ts";
 import { RequestRecorder } from "../../packages/client/hook/src/dev/request-recorder.ts";
@@ -14,8 +13,9 @@ import { LEADER, Store } from "../../packages/simulation/explore/src/model/store
 import { RequestReplayer } from "../../packages/simulation/explore/src/replay/request-replayer.ts";
 import { ResumableSearch } from "../../packages/simulation/explore/src/replay/resumable-search.ts";
 import { searchRecording } from "../../packages/simulation/explore/src/replay/search-recording.ts";
-import { currentContext } from "../../packages/simulation/explore/src/run/run.ts";
+import { context, currentContext } from "../../packages/simulation/explore/src/run/run.ts";
 import { catchUnhandled, followingParts, withRunner } from "../../packages/simulation/explore/src/run/runner.ts";
+import { RequestCollector } from "../../packages/tools/supervisor/src/dev/request-collector.ts";
 import { SessionRecorder } from "../../packages/tools/supervisor/src/dev/session-recorder.ts";
 import { completeResult } from "../../packages/tools/supervisor/src/races/complete-result.ts";
 
@@ -27,8 +27,15 @@ export type Application = (kv: Kv, send: (target: string) => void) => Routes;
 const PROGRAM = "main.ts";
 const directory = process.cwd();
 
-/** @param steps each a route's name, and optionally a space and a body */
-export async function record(application: Application, steps: readonly string[]): Promise<Recording> {
+/**
+ * @param steps each a route's name, and optionally a space and a body
+ * @param settled awaited after each response
+ */
+export async function record(
+  application: Application,
+  steps: readonly string[],
+  settled = (): Promise<unknown> => new Promise(setImmediate),
+): Promise<Recording> {
   const startedAtMs = Date.now();
   const session = {
     command: [PROGRAM],
@@ -39,12 +46,28 @@ export async function record(application: Application, steps: readonly string[])
     roundTripTimes: [],
   };
   const recorder = new SessionRecorder(session, directory);
-  const capture = new RequestCapture((it) => it.kind === "saved_changes" && recorder.addChanges(it.changes));
-  const calls: CallEvent[] = [];
-  // Unlike a cluster's, the versionstamp of this store's read does not sort after the commit that it saw.
-  const observer = new RequestRecorder(
-    (event) => event.kind === "request" || calls.push(event.kind === "read" ? { ...event, versionstamp: null } : event),
-  );
+  const collector = new RequestCollector({
+    region: "",
+    recorder,
+    profiler: { writes: { add: () => {} }, add: ({ event }) => ({ route: event.name }), routeOfPath: (name) => name },
+    leader: { leadership: async () => ({ leader: null, primaryRegion: "" }), differsFrom: async () => null },
+  });
+  const capture = new RequestCapture((message) => {
+    if (message.kind === "saved_changes") {
+      recorder.addChanges(message.changes);
+    } else if (message.kind === "saved_http") {
+      collector.addHttp({ ...message, http: { ...message.http, program: PROGRAM } });
+    }
+  });
+  const observer = new RequestRecorder((event, finished) => {
+    if (finished !== undefined) {
+      capture.finish(finished);
+    }
+    // Unlike a cluster's, the versionstamp of this store's read does not sort after the commit that it saw.
+    event.kind === "request"
+      ? collector.endRequest(event)
+      : collector.addCall(event.kind === "read" ? { ...event, versionstamp: null } : event);
+  });
   const store = new Store(new Log(), startedAtMs);
   const submitter: KvParts["submitter"] = {
     ...{ clientId: parseClientId("0".repeat(32)), connectedDatacenter: LEADER, wallNowMs: Date.now },
@@ -59,19 +82,15 @@ export async function record(application: Application, steps: readonly string[])
     },
   };
   const routes = application(kvOf({ submitter, observer }), () => {});
-  for (const [i, [name = "", text = ""]] of steps.map((step) => step.split(" ")).entries()) {
-    const [route, before, body] = [`POST /${name}`, recorder.position, Buffer.from(text).toString("base64")];
-    const http = { program: PROGRAM, method: "POST", path: `/${name}`, headers: [], body, fetches: [] };
-    // A replay starts at this time, which must not precede the timestamps that earlier requests have stored.
-    const atMs = Date.now() + i;
-    const response = await observer.record("http", route, async () => {
-      const result = await respond(routes, http);
-      await new Promise(setImmediate); // for calls that the handler does not await
-      return result;
-    });
-    recorder.addCalls(route, calls);
-    recorder.addRequest({ ...http, route, before, status: Object(response).status, atMs }, calls.splice(0));
+  for (const [name = "", text = ""] of steps.map((step) => step.split(" "))) {
+    const http = { method: "POST", path: `/${name}`, headers: [] };
+    const request = observer.begin("http", `POST /${name}`);
+    capture.received(request, { ...http, copyBodyTo: (body) => body.add(Buffer.from(text)) });
+    const { status } = await observer.run(request, () => respond(routes, { ...http, body: btoa(text) }));
+    observer.end(request, { status, failed: false });
+    await settled();
   }
+  await collector.close();
   return await recorder.snapshot();
 }
 
@@ -94,7 +113,10 @@ export async function replay(
     await withRunner((execute) => {
       const replayer = new RequestReplayer({
         ...{ execute, recording, resumable, onRun: () => {} },
-        host: { targetsOf: () => servers, send: (server, http, sender) => server.send(http, sender) },
+        host: {
+          targetsOf: () => servers,
+          send: (server, http, sender, caller) => context.run(caller, () => server.send(http, sender)),
+        },
         takeRefusals: () => ({ ofActors: [], other: undefined }),
       });
       return searchRecording({
@@ -118,7 +140,7 @@ export async function search(application: Application, steps: readonly string[])
   return await replay(application, await record(application, steps));
 }
 
-async function respond(routes: Routes, { path, body }: SavedHttp) {
+async function respond(routes: Routes, { path, body }: Pick<SavedHttp, "path" | "body">) {
   const handle = routes[path.slice(1)];
   const result = handle === undefined ? 404 : await handle(atob(body ?? "")).catch(() => 500);
   const [status, text] = typeof result === "number" ? [result, ""] : [200, JSON.stringify(result ?? null)];
