@@ -19,7 +19,7 @@ const RUN = "deno run -ER main.js";
 const member = (name: string, more = {}) => ({
   name,
   exports: "./main.js",
-  tasks: { start: RUN },
+  tasks: { start: RUN, build: { command: RUN, dependencies: ["generate"] } },
   ...more,
 });
 const FILES: Readonly<Record<string, object | string>> = {
@@ -45,6 +45,7 @@ const FILES: Readonly<Record<string, object | string>> = {
       fails: `${RUN} fail`,
       broken: { dependencies: ["fails", "idle"] },
       idle: "true",
+      blocked: { command: RUN, dependencies: ["fails"] },
       prepared: { command: "deno run -A main.js", dependencies: ["full"] },
       loop: { command: RUN, dependencies: ["loop"] },
     },
@@ -57,18 +58,22 @@ const FILES: Readonly<Record<string, object | string>> = {
   "app/src/main.js": PROBE,
   "app/unrelated/deno.json": {},
   "npm/package.json": {
+    ...{ name: "shop", version: "1.2.3", config: { port: 80, db: { name: "it's" } } },
     scripts: { prestart: `${RUN} pre`, start: RUN, poststart: "deno run -A main.js post" },
   },
   "mono/deno.json": {
     workspace: ["api", "admin-api", "apps/*"],
     permissions: { shared: { net: ["a.example"] } },
-    tasks: { start: RUN },
+    tasks: { start: RUN, generate: `${RUN} generate` },
   },
   "mono/api/deno.json": member("@shop/api"),
   "mono/admin-api/deno.json": member("@shop/admin-api"),
   "mono/apps/web/deno.json": member("@front/site"),
-  "nested/deno.json": { workspace: ["db", "packages/*/*"] },
-  "nested/db/deno.json": member("@shop/db", { tasks: { start: "deno run -A main.js" } }),
+  "ordered/deno.json": { workspace: ["db", "api"] },
+  "ordered/db/deno.json": member("@shop/db", { version: "1.0.0" }),
+  "ordered/api/deno.json": member("@shop/api", { imports: { db: "jsr:@shop/db@^1" } }),
+  "nested/deno.json": { workspace: ["db", "packages/*/*"], tasks: { check: `${RUN} root` } },
+  "nested/db/deno.json": member("@shop/db", { tasks: { start: "deno run -A main.js", check: RUN } }),
   "nested/packages/shop/cart/deno.json": member("@shop/cart"),
 };
 
@@ -114,7 +119,21 @@ test.each([
   ["app", "deno task --env-file --if-present start fail"],
   ["app", "deno task --cwd src start"],
   ["app", "deno task -c other.json start"],
+  ["app", "deno task second x"],
+  ["app", "deno task blocked"],
+  ["app", "deno task all:*"],
+  ["app", "deno task -j 1 bare"],
   ["app/src", "deno task start"],
+  ["npm", "deno task start x"],
+  ["mono", "deno task --filter api start"],
+  ["mono", "deno task -f web start fail"],
+  ["mono", "deno task -f web build"],
+  ["mono", "deno task --members start"],
+  ["mono/api", "deno task -r start"],
+  ["mono/api", "deno task build"],
+  ["nested", "deno task -r start"],
+  ["nested", "deno task -r check"],
+  ["nested", "deno task --members check"],
   ["mono/api", "deno task start fail"],
   ["mono/api", "deno run -P=shared main.js"],
 ])("dev commands: in %s, `%s` keeps its meaning and may reach the cluster", (directory, command) => {
@@ -134,6 +153,7 @@ test.each([
   ["app", "deno task full"],
   ["app", "deno task prepared"],
   ["nested", "deno task -f db start"],
+  ["app", "deno task loop"],
   ["app", "deno task missing"],
   ["app", "deno fmt main.js"],
   ["app/unrelated", "deno task start"],
@@ -143,15 +163,12 @@ test.each([
 
 test.each([
   ["app", "deno run --deny-net -E main.js", "deno run -E main.js"],
-  ["app", "deno task -j 1 bare", "deno task --eval 'MODE=test deno -E main.js "],
-  ["app", "deno task all:*", `${RUN} a`],
-  ["app", "deno task second x", `${RUN} second x`],
-  ["app", "deno task loop", RUN],
-  ["npm", "deno task start x", `${RUN} x`],
-  ["mono", "deno task -f web start x", `deno task --cwd apps/web --eval '${RUN} x'`],
-  ["mono", "deno task --members start", "deno task --cwd admin-api "],
-  ["mono/api", "deno task -r start", "deno task --cwd ../admin-api "],
-  ["nested", "deno task -r start", "deno task --cwd packages/shop/cart "],
+  ["app", "deno task -j 1 all:*", `${RUN} b`],
+  ["app", "deno task all:* x", `${RUN} b`],
+  ["mono", "deno task -r start x", "deno task --cwd "],
+  ["mono", "deno task -r build", "deno task --cwd "],
+  ["mono", "deno task --cwd api build", RUN],
+  ["ordered", "deno task -r start", "deno task --cwd "],
 ])("dev commands: in %s, `%s` is refused, with the command to use", (directory, command, plain) => {
   expect(() => plan(directory, command)).toThrow(
     expect.objectContaining({ remedy: expect.stringContaining(`kvorum dev -- ${plain}`) }),
@@ -160,6 +177,6 @@ test.each([
 
 test("dev commands: the command that a refusal gives for a member does what its task does", () => {
   const cwd = join(root, "mono");
-  const { args } = planInvocation(["deno", "task", "--cwd", "apps/web", "--eval", `${RUN} fail`], cwd, ["127.0.0.1"]);
+  const { args } = planInvocation(["deno", "task", "--cwd", "apps/web", "start", "fail"], cwd, ["127.0.0.1"]);
   expect(run(args, cwd)).toEqual({ ...run("deno task -f web start fail".split(" "), cwd), loopback: ["granted"] });
 });

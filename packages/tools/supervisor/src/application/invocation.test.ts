@@ -36,12 +36,12 @@ test.each([
   expect(planOf(given, { "deno.json": { permissions } })).toMatchObject({ text, servePort });
 });
 
-test("invocation: a task is found above the directory, in JSON with comments", () => {
-  const start = `{ "command": "A=http://b deno serve -A 'my app.ts' 2>&1" }`;
+test("invocation: a task is found above the directory, in JSON with comments, and runs each dependency once", () => {
+  const start = `{ "command": "A=http://b deno serve -A 'my app.ts' 2>&1", "dependencies": ["css", "js", "clean"] }`;
   const others = `"css": { "command": "a", "dependencies": ["clean"] }, "js": "b", "clean": "c"`;
   const files = { "deno.jsonc": `\uFEFF{ // tasks\r\n"tasks": { "start": ${start}, /* */ ${others}, } }` };
   expect(planOf("deno task -q start x;", files).text).toBe(
-    "deno task -q --cwd DIR --eval A=http://b DENO_AUTO_SERVE=1 deno run -A 'my app.ts' 2>&1 'x;'",
+    "deno task -q --cwd DIR --eval (c) && (deno task -q --eval '(a) & (b)') && (A=http://b DENO_AUTO_SERVE=1 deno run -A 'my app.ts' 2>&1 'x;')",
   );
   expect(planOf("deno task css", files).text).toBe("deno task css");
 });
@@ -51,10 +51,12 @@ const SERVE = "DENO_AUTO_SERVE=1 deno run -A";
 test.each([
   ["grouped", `--cwd DIR --eval (${SERVE} a.ts)>log`],
   ["quoted", "quoted"],
-  ["--config ../other.jsonc start", `--config ../other.jsonc --cwd DIR --eval ${SERVE} other.ts`],
+  ["--config ../other.jsonc -j 1 start", `--config ../other.jsonc -j 1 --cwd DIR --eval ${SERVE} other.ts`],
   ["-c=../other.jsonc start", `-c=../other.jsonc --cwd DIR --eval ${SERVE} other.ts`],
   ["--cwd . --env-file dev:a --cwd", `--env-file --cwd DIR/src --eval ${SERVE} $FLAGS a.ts --cwd`],
+  ["dev:*", `--cwd DIR --eval deno task -q --eval '(${SERVE} $FLAGS a.ts) & (b)'`],
   ["moved", `--cwd DIR --eval cd src && deno task --cwd DIR/src --eval '${SERVE} api.ts'`],
+  ["--filter api start", `--cwd DIR --eval deno task --cwd DIR/src --eval '${SERVE} api.ts'`],
 ])("invocation: deno task %s runs as deno task %s", (given, expected) => {
   const tasks = {
     ...{
@@ -62,7 +64,7 @@ test.each([
       quoted: 'echo "a \\" ; deno serve a.ts"',
       moved: "cd src && deno task start",
     },
-    ...{ "dev:a": "deno serve -A $FLAGS a.ts" },
+    ...{ "dev:a": "deno serve -A $FLAGS a.ts", "dev:b": "b" },
   };
   const files = {
     "deno.json": { tasks, workspace: ["./src"] },

@@ -26,7 +26,7 @@ const SERVER_PROGRAM = /(?:^|\/)(?:node|nodemon|tsx|ts-node|ts-node-dev)$/;
 export function planInvocation(args: readonly string[], directory: string, hosts: readonly string[]): Invocation {
   const [project] = findProjects(directory);
   const given = args.map(wordOf);
-  const tasks = new TaskRewriter(hosts, directory);
+  const tasks = new TaskRewriter(hosts);
   const ofTask = tasks.rewrite(given, directory);
   const { words, serve } = rewriteDenoCommand(given, { directory, hosts });
   const denial = words === given ? undefined : given.find(({ value }) => LOOPBACK_DENIAL.test(value));
@@ -54,8 +54,10 @@ function startsSeparateFrontend(firstScripts: readonly string[], project: Projec
       commands.push(args);
       const isMentioned = (name: string): boolean =>
         args.some((word, i) => matches(word.replace(/^p?npm:/, ""), name) && !FRONTEND_PROGRAM.test(args[i - 1] ?? ""));
-      const ofTasks = [...(project?.tasks ?? [])].flatMap(([name, { command, dependencies }]) =>
-        isMentioned(name) ? [command, textOf(["deno", "task", ...dependencies].map(wordOf))] : [],
+      const ofTasks = [...(project?.tasks ?? [])].flatMap(([name, { command, dependencies, script }]) =>
+        isMentioned(name)
+          ? [command, textOf(["deno", "task", ...dependencies, script?.before ?? "", script?.after ?? ""].map(wordOf))]
+          : [],
       );
       for (const inner of [...args.filter((word) => word.includes(" ")), ...ofTasks]) {
         scripts.add(inner);

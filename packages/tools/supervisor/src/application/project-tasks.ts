@@ -7,10 +7,13 @@ import { z } from "zod";
 
 export interface Task {
   readonly command: string;
-  /** For a script, those that run before and after it. */
   readonly dependencies: readonly string[];
-  /** It is a script of package.json. */
-  readonly isScript: boolean;
+  /** Of a script of package.json: the variables that Deno sets for it, and the scripts that run before and after it. */
+  readonly script?: {
+    readonly variables: Readonly<Record<string, string>>;
+    readonly before: string | undefined;
+    readonly after: string | undefined;
+  };
 }
 
 export interface Project {
@@ -19,6 +22,8 @@ export interface Project {
   /** The paths of its workspace's members. They may have wildcards. */
   readonly members: readonly string[];
   readonly tasks: ReadonlyMap<string, Task>;
+  /** The names and specifiers of the packages that it imports. */
+  readonly imports: readonly string[];
   readonly permissions: Pick<Config, "permissions" | "test" | "bench"> | undefined;
 }
 
@@ -47,8 +52,12 @@ const membersSchema = z
   .union([z.array(z.string()), z.object({ members: z.array(z.string()) }).transform(({ members }) => members)])
   .catch([]);
 const sectionSchema = z.object({ permissions: z.union([z.string(), setSchema]).optional() }).catch({});
+const namesSchema = z.record(z.string(), z.string()).catch({});
 const configSchema = z.object({
   name: z.string().catch(""),
+  version: z.string().catch(""),
+  config: z.unknown().optional(),
+  ...{ imports: namesSchema, dependencies: namesSchema, devDependencies: namesSchema },
   ...{ test: sectionSchema, bench: sectionSchema },
   workspace: membersSchema,
   workspaces: membersSchema,
@@ -106,20 +115,36 @@ export function readProject(
     directory,
     name: configs.findLast(({ name }) => name !== "")?.name ?? "",
     members: [...new Set(configs.flatMap(({ workspace, workspaces }) => [...workspace, ...workspaces]))],
-    tasks: new Map(configs.flatMap(tasksOf)),
+    tasks: new Map<string, Task>(
+      configs.flatMap((it) => [...tasksOfScripts(it, directory), ...Object.entries(it.tasks)]),
+    ),
+    imports: configs.flatMap((it) =>
+      Object.entries({ ...it.imports, ...it.dependencies, ...it.devDependencies }).flat(),
+    ),
     permissions: configs.at(-1),
   };
   return configs.length > 0 ? project : undefined;
 }
 
-function tasksOf({ scripts, tasks }: Config): readonly (readonly [string, Task])[] {
-  return [
-    ...Object.entries(scripts).map(([name, command]) => {
-      const dependencies = [`pre${name}`, `post${name}`].filter((other) => other in scripts);
-      return [name, { command, dependencies, isScript: true }] as const;
-    }),
-    ...Object.entries(tasks).map(([name, task]) => [name, { ...task, isScript: false }] as const),
-  ];
+function tasksOfScripts(
+  { scripts, name, version, config }: Config,
+  directory: string,
+): readonly (readonly [string, Task])[] {
+  const flatten = (variable: string, value: unknown): readonly (readonly [string, string])[] =>
+    typeof value === "object" && value !== null
+      ? Object.entries(value).flatMap(([part, inner]) => flatten(`${variable}_${part}`, inner))
+      : value === undefined || value === ""
+        ? []
+        : [[variable, String(value ?? "")]];
+  const ofPackage = flatten("npm_package", { name, version, config, json: join(directory, "package.json") });
+  return Object.entries(scripts).map(([event, command]) => {
+    const [before, after] = [`pre${event}`, `post${event}`].map((other) => (other in scripts ? other : undefined));
+    const own = { npm_command: "run-script", npm_lifecycle_event: event, npm_lifecycle_script: command };
+    return [
+      event,
+      { command, dependencies: [], script: { variables: { ...Object.fromEntries(ofPackage), ...own }, before, after } },
+    ];
+  });
 }
 
 function readConfig(file: string): Config | undefined {
