@@ -4,7 +4,7 @@ import type { RaceSearch, RaceSource } from "@kvorum/console/server";
 import type { SessionRecorder } from "@kvorum/supervisor";
 import { RACES_TIME_MS_DEFAULT, searchRecording } from "@kvorum/supervisor/races";
 import { raceViewOf } from "../races/race-page.ts";
-import { showProgress } from "../races/report-races.ts";
+import { createProgressListener } from "../races/report-races.ts";
 
 export class ConsoleRaces implements RaceSource, AsyncDisposable {
   search: RaceSearch = { kind: "idle" };
@@ -42,7 +42,7 @@ export class ConsoleRaces implements RaceSource, AsyncDisposable {
           signal: this.#ended.signal,
         },
         recording: await this.#recorder.snapshot(),
-        onProgress: (progress) => showProgress({ show, clear: () => {} }, progress),
+        onProgress: createProgressListener({ show, clear: () => {} }),
       });
       this.search = { kind: "done", view: raceViewOf(report) };
     } catch (error) {

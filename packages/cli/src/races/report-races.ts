@@ -115,7 +115,7 @@ export async function searchProject(context: CliContext, search: ProjectSearch):
   const request = { runs, seed, timeMs: time, accept };
   // A limit on time would make the result of a gate depend on the machine's load.
   const timeMs = options.baseline === undefined ? (time ?? RACES_TIME_MS_DEFAULT) : undefined;
-  const onProgress = (progress: RaceProgress): void => showProgress(context.progress, progress);
+  const onProgress = createProgressListener(context.progress);
   // A session without requests says nothing about a project that has a file of actions.
   const isSkipped = recording === undefined || (recording.requests.length === 0 && actions !== undefined);
   const job = { directory, request: { ...request, timeMs }, signal, onProgress };
@@ -148,10 +148,20 @@ async function updateBaseline(
   return { ...written, text: `${written.text}Wrote ${file}, which accepts ${races}. Commit it.\n`, exitCode: 0 };
 }
 
-export function showProgress(line: ProgressLine, { names, pairsDone, pairs }: RaceProgress): void {
-  const alone = "running each alone";
-  const step = names.length === 1 ? alone : `pair ${Math.min(pairsDone + 1, pairs)} of ${pairs}: ${names.join(" + ")}`;
-  line.show(step, pairs === 0 ? null : pairsDone / pairs);
+/** Requests also run alone between and after the pairs, and after each restart. That is announced only once. */
+export function createProgressListener(line: ProgressLine): (progress: RaceProgress) => void {
+  let hasShownStep = false;
+  return ({ names, pairsDone, pairs }) => {
+    const fraction = pairs === 0 ? null : pairsDone / pairs;
+    if (names.length > 1) {
+      line.show(`pair ${Math.min(pairsDone + 1, pairs)} of ${pairs}: ${names.join(" + ")}`, fraction);
+    } else if (!hasShownStep) {
+      line.show("running each alone", fraction);
+    } else if (fraction === 1) {
+      line.show("checking strong reads and failed calls", fraction);
+    }
+    hasShownStep = true;
+  };
 }
 
 /** Without a path both are searched: neither a new recording nor an old file may hide the other's races. */
