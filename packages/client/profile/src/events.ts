@@ -32,6 +32,8 @@ interface RoundTrip
     | "frames"
   > {
   readonly origin: Origin;
+  /** The origin of the request that caused the call, and had ended before it. A recording attributes it to that request. */
+  readonly afterOriginId?: number | undefined;
   /** The dependency through which the application made the call. */
   readonly library?: { readonly name: string; readonly method: string } | undefined;
   readonly startedAtMs: number;

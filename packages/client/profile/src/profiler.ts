@@ -74,6 +74,11 @@ export class Profiler implements ProfileSource {
     return request;
   }
 
+  /** For an HTTP request that is not in the profile, because it made no call before its response. */
+  routeOfPath(name: string): string {
+    return routeOf(name, [], () => "");
+  }
+
   subscribe(listener: (request: ProfiledRequest) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);

@@ -17,6 +17,8 @@ export interface HookParts {
 export interface HttpObserver {
   /** @returns whether the application may handle it. Otherwise it never gets a response */
   received(request: RecordedRequest, received: ReceivedRequest): boolean;
+  /** The handler has produced the status and the headers. Unlike the end of the response, this does not depend on real time. */
+  responded?(request: RecordedRequest): void;
   /** @param isHttp false: it may speak any protocol */
   listening?(address: ServerAddress, isHttp: boolean): void;
   /** @param run runs the job once, as a request with these headers */

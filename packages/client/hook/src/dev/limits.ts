@@ -34,3 +34,6 @@ export const REPORTED_ENTRIES_MAX = 50_000;
 
 /** Lists of one request for which it is noted whether they were read to their end. An event stream may make any number. */
 export const REQUEST_LISTS_MAX = 100;
+
+/** How long after its response a request's calls are recorded with it. A poller that the request started keeps its context forever. */
+export const LATE_CALL_MS_MAX = 120_000;

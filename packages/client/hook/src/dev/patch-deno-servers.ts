@@ -93,12 +93,12 @@ function recorded(parts: HookParts, handler: ServeHandler): ServeHandler {
     }
     // Not run(): Deno reads a streamed body after the handler has returned, in its own async context.
     recorder.enter(recording);
-    return respond(recorder, recording, () => handler(request, info), info.completed);
+    return respond(parts, recording, () => handler(request, info), info.completed);
   };
 }
 
 async function respond(
-  recorder: RequestRecorder,
+  { recorder, http }: HookParts,
   recording: RecordedRequest,
   handle: () => Response | Promise<Response>,
   sent: Promise<void>,
@@ -124,6 +124,8 @@ async function respond(
   } catch (error) {
     recorder.end(recording, { status: null, failed: true });
     throw error;
+  } finally {
+    http?.responded?.(recording);
   }
 }
 
@@ -164,7 +166,7 @@ function patchServeHttp(deno: DenoApi, parts: HookParts): void {
       }
       const respondWith: typeof event.respondWith = (response) => {
         const sent = Promise.withResolvers<void>();
-        const timed = respond(recorder, recording, () => response, sent.promise);
+        const timed = respond(parts, recording, () => response, sent.promise);
         return recorder.run(recording, () => event.respondWith(timed)).finally(sent.resolve);
       };
       const adopting = <T>(value: T): T => {

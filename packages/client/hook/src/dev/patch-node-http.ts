@@ -43,7 +43,8 @@ function patchListen(prototype: Server, ports: ServerPorts): void {
   });
 }
 
-function patchEmit(prototype: Server, { recorder, ports, http: observer }: HookParts): void {
+function patchEmit(prototype: Server, parts: HookParts): void {
+  const { recorder, ports, http: observer } = parts;
   const { emit } = prototype;
   replaceProperty(prototype, "emit", function (this: Server, ...parameters: [string, IncomingMessage, ServerResponse]) {
     const [event, request, response] = parameters;
@@ -67,7 +68,7 @@ function patchEmit(prototype: Server, { recorder, ports, http: observer }: HookP
       }
       case "request": {
         const received = observer && receivedOf(request);
-        const recording = recordRequest(recorder, request, response);
+        const recording = recordRequest(parts, request, response);
         return (received && observer?.received(recording, received) === false) || recorder.run(recording, dispatch);
       }
       case "upgrade": {
@@ -104,7 +105,11 @@ function emitWithin(recorder: RequestRecorder, emitter: EventEmitter, recordingO
   );
 }
 
-function recordRequest(recorder: RequestRecorder, request: IncomingMessage, response: ServerResponse): RecordedRequest {
+function recordRequest(
+  { recorder, http: observer }: HookParts,
+  request: IncomingMessage,
+  response: ServerResponse,
+): RecordedRequest {
   const recording = recorder.begin("http", `${request.method} ${pathOf(request)}`);
   emitWithin(recorder, request, () => recording);
   emitWithin(recorder, response, () => recording);
@@ -132,6 +137,7 @@ function recordRequest(recorder: RequestRecorder, request: IncomingMessage, resp
     if ([response.getHeader("content-type"), ...given].some((text) => String(text).startsWith("text/event-stream"))) {
       recorder.continueAsStream(recording, response.statusCode);
     }
+    observer?.responded?.(recording);
     return result;
   });
   return recording;

@@ -1,6 +1,6 @@
 // What `kvorum dev` and the hook in an application's process exchange: JSON lines over a loopback socket.
 
-import type { CallEvent, RequestEvent } from "@kvorum/profile";
+import type { CallEvent, Origin, RequestEvent } from "@kvorum/profile";
 import type { ClientAccess } from "@kvorum/protocol/client";
 import type { Recording, SavedChange, SavedFetch, SavedHttp } from "./recording.ts";
 
@@ -64,7 +64,7 @@ export interface BroadcastMessage {
 
 export type RecordingMessage =
   /** Precedes the end of its request. */
-  | { readonly kind: "saved_http"; readonly originId: number; readonly http: SavedHttp }
+  | { readonly kind: "saved_http"; readonly origin: Origin; readonly http: SavedHttp }
   | { readonly kind: "saved_changes"; readonly changes: readonly SavedChange[] }
   /** Outside any request. */
   | { readonly kind: "saved_fetch"; readonly fetch: SavedFetch };

@@ -1,6 +1,6 @@
 // What `kvorum dev` records and `kvorum races` replays. Bytes are base64. Versionstamps and keys are hex, which sorts as they do.
 
-export const RECORDING_VERSION = 4;
+export const RECORDING_VERSION = 5;
 
 /** A run of a cron job is saved as a request with this method, the job's name as its path, and the status 200, or 500 if it threw. */
 export const CRON_METHOD = "(cron)";
@@ -44,6 +44,9 @@ export interface SavedRequest extends SavedHttp {
   readonly hasEnqueued: boolean;
   /** The lines of its KV calls with their callers, sorted. They tell apart the operations of one route, as in GraphQL. */
   readonly lines: readonly string[];
+  /** How many KV calls it made, and how many of them began after its response. Both are 0 before version 5. */
+  readonly calls: number;
+  readonly lateCalls: number;
 }
 
 export interface SavedLine {
@@ -57,6 +60,8 @@ export interface SavedWriteLine extends SavedLine {
   /** The line that called this line's function, if the stack showed it. */
   readonly caller?: SavedLine | undefined;
   readonly route: string;
+  /** For background work, the route of the request that caused it and had already responded. */
+  readonly after?: string | undefined;
   /** The first parts of its keys. Empty before version 4. */
   readonly keys: readonly string[];
 }

@@ -42,7 +42,7 @@ export class RequestCapture implements HttpObserver {
       const { method, path, headers } = capture.received;
       const fetches = capture.fetches.map((saved) => saved());
       const http = { program: programName(), method, path, headers, body: capture.body.base64, fetches };
-      this.#send({ kind: "saved_http", originId: request.origin.id, http });
+      this.#send({ kind: "saved_http", origin: request.origin, http });
     }
   }
 

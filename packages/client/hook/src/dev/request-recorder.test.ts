@@ -60,7 +60,7 @@ test("recorder: a loop adopts each request that it takes up, but a handler keeps
   expect(events.map(summaryOf)).toEqual(["first", "second", "first"]);
 });
 
-test("recorder: a request is reported after a call that it did not await, and later calls belong to none", async () => {
+test("recorder: a request is reported after a call that it did not await, and later calls name it as their cause", async () => {
   const { events, recorder, get } = createRecorder();
   const answer = Promise.withResolvers<void>();
   let calls: Promise<unknown> | undefined;
@@ -71,6 +71,7 @@ test("recorder: a request is reported after a call that it did not await, and la
   answer.resolve();
   await calls;
   expect(events.map(summaryOf)).toEqual(["job", "end", "background second"]);
+  expect(events.at(-1)).toMatchObject({ afterOriginId: 1 });
 });
 
 test("recorder: Server-Timing is a valid header of bounded size, whatever the files are called", async () => {

@@ -10,6 +10,7 @@ import { KnownValues } from "./known-values.ts";
 import {
   BACKGROUND_SITES_MAX,
   CLOCK_DRIFT_MS_MAX,
+  LATE_CALL_MS_MAX,
   REQUEST_LISTS_MAX,
   TIMING_SITES_MAX,
   TIMING_TEXT_LENGTH_MAX,
@@ -63,8 +64,10 @@ export interface RecordedRequest {
   isReacting?: boolean;
   /** Stands in for the site of a later call whose stack shows only a library. */
   lastSite?: Pick<CallEvent, "frames" | "library">;
-  /** Set when the response is complete. Calls that begin later belong to no request. */
+  /** Set when the response is complete. The profile lists calls that begin later as background work. */
   end: RequestEvent | null;
+  /** Whether its end has been reported, which happens only after a call. */
+  isReported?: boolean;
 }
 
 interface Context {
@@ -182,6 +185,10 @@ export class RequestRecorder implements KvObserver {
     }
     const { current } = this;
     const request = current?.end === null ? current : undefined;
+    const ended = current !== undefined && this.#hasEndedRecently(current) ? current : undefined;
+    if (ended?.callsInFlight === 0) {
+      this.#reportEnd(ended);
+    }
     const callId = this.#callIds.get(call) ?? ++this.#lastId;
     this.#callIds.set(call, callId);
     if (request !== undefined) {
@@ -197,7 +204,7 @@ export class RequestRecorder implements KvObserver {
     const site = siteOf(call, request);
     const origin = request?.origin ?? this.#originWithoutRequest(site.frames, lastIdAtStart);
     const fields = { origin, callId, method: call.method, ...site, startedAtMs, durationMs, followsAtOnce };
-    const event = callEventOf(operation, outcome, fields, request?.known);
+    const event = { ...callEventOf(operation, outcome, fields, request?.known), afterOriginId: ended?.origin.id };
     this.#report(call.hasReconnected ? { ...event, hasReconnected: true } : event);
     if (request !== undefined) {
       request.callsInFlight--;
@@ -226,10 +233,22 @@ export class RequestRecorder implements KvObserver {
     return { id: BACKGROUND_ID, trigger: "background", name: `background ${line}`, startedAtMs: null };
   }
 
+  #hasEndedRecently({ origin: { startedAtMs }, end }: RecordedRequest): boolean {
+    return (
+      end !== null && startedAtMs !== null && this.#nowMs() <= startedAtMs + (end.durationMs ?? 0) + LATE_CALL_MS_MAX
+    );
+  }
+
   #reportIfComplete(request: RecordedRequest): void {
-    const { timing, callsInFlight, end } = request;
-    if (end !== null && callsInFlight === 0 && timing.calls > 0) {
-      this.#report(end, request);
+    if (request.callsInFlight === 0 && request.timing.calls > 0) {
+      this.#reportEnd(request);
+    }
+  }
+
+  #reportEnd(request: RecordedRequest): void {
+    if (request.end !== null && !request.isReported) {
+      request.isReported = true;
+      this.#report(request.end, request);
     }
   }
 

@@ -17,9 +17,10 @@ import { REPLAY_HEADER, type ReceivedResponse, type ReplayTarget, ServerClient }
 
 const STATUSES_WITHOUT_BODY = [204, 205, 304];
 
-export interface ReplayHostOptions {
+export interface ReplayHostOptions<Caller> {
   readonly openDatabase: OpenDatabase;
   readonly onListening: () => void;
+  readonly onResponded: (caller: Caller) => void;
   /** Called in the async context of the code that caused it. */
   readonly onRefused: (effect: string) => void;
   /** Called in the same way, for a fetch other than GET and HEAD. Making one twice, such as a payment, may be a race's only effect. */
@@ -46,7 +47,7 @@ export class ReplayHost<Caller> implements HttpObserver {
   /** In the order in which they began to listen, HTTP servers first. */
   readonly #servers: ServerClient[] = [];
   readonly cronJobs: CronJobs = new CronJobs();
-  readonly #options: ReplayHostOptions;
+  readonly #options: ReplayHostOptions<Caller>;
   readonly #link: SupervisorLink;
   readonly #ports: ServerPorts;
   readonly #recorder = new RequestRecorder(() => {});
@@ -56,7 +57,7 @@ export class ReplayHost<Caller> implements HttpObserver {
   #recording: Promise<Recording> | undefined;
   #fetches: readonly SavedFetch[] | undefined;
 
-  constructor(config: HookConfig, options: ReplayHostOptions) {
+  constructor(config: HookConfig, options: ReplayHostOptions<Caller>) {
     this.#options = options;
     const link = new SupervisorLink(config);
     const ports = new ServerPorts(config, (message) => link.send(message));
@@ -125,6 +126,13 @@ export class ReplayHost<Caller> implements HttpObserver {
       this.#exchanges.set(request, exchange);
     }
     return sender !== undefined;
+  }
+
+  responded(request: RecordedRequest): void {
+    const caller = this.#exchanges.get(request)?.caller;
+    if (caller !== undefined) {
+      this.#options.onResponded(caller);
+    }
   }
 
   listening(address: ServerAddress, isHttp: boolean): void {

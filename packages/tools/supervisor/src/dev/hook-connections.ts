@@ -53,7 +53,7 @@ export class HookConnections {
         break;
       }
       case "saved_http":
-        collector.addHttp(message.originId, message.http);
+        collector.addHttp(message);
         break;
       case "saved_changes":
         recorder?.addChanges(message.changes);

@@ -3,6 +3,9 @@
 /** Calls listed per request; further ones are only counted. */
 export const REQUEST_CALLS_MAX = 1_000;
 
+/** Finished requests of one process to which a recording can still add the calls that follow their responses. */
+export const FINISHED_REQUESTS_MAX = 200;
+
 /** Calls of background work or of an event stream form one group while the pauses between them are shorter than this. */
 export const GROUP_GAP_MS = 100;
 /** How long such a group waits for its next call to finish: several of the longest round trips. */

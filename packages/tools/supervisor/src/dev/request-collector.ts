@@ -1,15 +1,18 @@
 // Assembles the events of one process into finished requests for the profiler.
 import { setTimeout as delay } from "node:timers/promises";
-import type { SavedHttp } from "@kvorum/hook/recording";
+import type { SavedHttp, SavedRequest } from "@kvorum/hook/recording";
 import { type CallEvent, type Origin, type RequestEvent, RoundTripCounter } from "@kvorum/profile";
-import type { CheckedCall, Profiler } from "@kvorum/profile/profiler";
+import type { CheckedCall, FinishedRequest, Profiler } from "@kvorum/profile/profiler";
 import type { LeaderClient } from "./leader-client.ts";
-import { GROUP_GAP_MS, GROUP_WAIT_MS, REQUEST_CALLS_MAX, WRITE_REPORT_MS } from "./limits.ts";
-import type { SessionRecorder } from "./session-recorder.ts";
+import { FINISHED_REQUESTS_MAX, GROUP_GAP_MS, GROUP_WAIT_MS, REQUEST_CALLS_MAX, WRITE_REPORT_MS } from "./limits.ts";
+import type { ReceivedRequest, SessionRecorder } from "./session-recorder.ts";
 
 export interface CollectorParts {
   readonly region: string;
-  readonly profiler: Profiler;
+  readonly profiler: Pick<Profiler, "routeOfPath"> & {
+    readonly writes: Pick<Profiler["writes"], "add">;
+    add(request: FinishedRequest): { readonly route: string };
+  };
   readonly leader: Pick<LeaderClient, "leadership" | "differsFrom">;
   readonly recorder?: Pick<SessionRecorder, "addRequest" | "addCalls" | "position"> | undefined;
 }
@@ -18,6 +21,8 @@ export interface CollectorParts {
 interface Group {
   readonly origin: Origin;
   readonly listed: Promise<CheckedCall>[];
+  /** Those that began after the response, and ended while an earlier call was still in flight. */
+  readonly lateCalls: CallEvent[];
   readonly roundTrips: RoundTripCounter;
   readonly lines: Set<string | undefined>;
   /** The position of the recording when the first call ended. */
@@ -30,10 +35,19 @@ interface Group {
   http?: SavedHttp;
 }
 
+/** A request in the recording, which may make further calls after its response. */
+interface Recorded {
+  readonly received: ReceivedRequest;
+  readonly calls: CallEvent[];
+  saved: SavedRequest | undefined;
+}
+
 export class RequestCollector {
   readonly #parts: CollectorParts;
   readonly #groups = new Map<number, Group>();
-  readonly #finishing = new Set<Promise<void>>();
+  readonly #finishing = new Set<Promise<unknown>>();
+  /** By origin, the oldest first. Each resolves when its request has been analyzed. */
+  readonly #recorded = new Map<number, Promise<Recorded | undefined>>();
 
   constructor(parts: CollectorParts) {
     this.#parts = parts;
@@ -51,12 +65,7 @@ export class RequestCollector {
     if (previous?.timer && !isNewStep && startedAtMs - previous.endedAtMs > GROUP_GAP_MS) {
       this.#finish(previous);
     }
-    const group = this.#groups.get(origin.id) ?? {
-      ...{ origin, listed: [], roundTrips: new RoundTripCounter(), lines: new Set<typeof line>(), omitted: 0 },
-      ...{ startedAtMs: origin.startedAtMs ?? startedAtMs, endedAtMs: startedAtMs },
-      before: this.#parts.recorder?.position ?? "",
-    };
-    this.#groups.set(origin.id, group);
+    const group = this.#groupOf(origin, startedAtMs);
     group.startedAtMs = Math.min(group.startedAtMs, startedAtMs);
     group.endedAtMs = startedAtMs + durationMs;
     group.lines.add(line);
@@ -71,10 +80,38 @@ export class RequestCollector {
     if (origin.startedAtMs === null) {
       this.#finishWhenIdle(group);
     }
+    if (event.afterOriginId !== undefined) {
+      this.#addLateCall(event, event.afterOriginId);
+    }
   }
 
-  addHttp(originId: number, http: SavedHttp): void {
-    const group = this.#groups.get(originId);
+  /** Not left to the call's group, which lists a limited number of calls and may not end while a poller runs. */
+  #addLateCall(event: CallEvent, originId: number): void {
+    const { recorder } = this.#parts;
+    const pending = this.#groups.get(originId);
+    if (pending !== undefined) {
+      pending.lateCalls.push(event);
+      return;
+    }
+    const adding = Promise.resolve(this.#recorded.get(originId)).then((request) => {
+      recorder?.addCalls(event.origin.name, [event], request?.received.route);
+      if (request !== undefined && request.calls.length < REQUEST_CALLS_MAX) {
+        request.calls.push(event);
+        request.saved = recorder?.addRequest(request.received, request.calls, request.saved);
+      }
+    });
+    this.#track(adding);
+  }
+
+  #track(work: Promise<unknown>): void {
+    const tracked: Promise<unknown> = work.then(() => this.#finishing.delete(tracked));
+    this.#finishing.add(tracked);
+  }
+
+  /** A request has no group yet if all its calls follow its response. */
+  addHttp({ origin, http }: { readonly origin: Origin; readonly http: SavedHttp }): void {
+    const { id, startedAtMs } = origin;
+    const group = startedAtMs === null ? this.#groups.get(id) : this.#groupOf(origin, startedAtMs);
     if (group !== undefined) {
       group.http = http;
     }
@@ -105,6 +142,17 @@ export class RequestCollector {
     await Promise.all(this.#finishing);
   }
 
+  #groupOf(origin: Origin, startedAtMs: number): Group {
+    const group = this.#groups.get(origin.id) ?? {
+      ...{ origin, listed: [], roundTrips: new RoundTripCounter(), lines: new Set<string | undefined>(), omitted: 0 },
+      ...{ startedAtMs: origin.startedAtMs ?? startedAtMs, endedAtMs: startedAtMs },
+      lateCalls: [],
+      before: this.#parts.recorder?.position ?? "",
+    };
+    this.#groups.set(origin.id, group);
+    return group;
+  }
+
   #finishWhenIdle(group: Group): void {
     group.timer = group.timer?.refresh() ?? setTimeout(() => this.#finish(group), GROUP_WAIT_MS);
   }
@@ -132,15 +180,32 @@ export class RequestCollector {
     };
     const { region, profiler, leader, recorder } = this.#parts;
     const finishing = Promise.all([Promise.all(listed), leader.leadership()]).then(([calls, leadership]) => {
-      this.#finishing.delete(finishing);
-      const { route } = profiler.add({ region, event, calls, callsOmitted: omitted, ...leadership });
-      const events = calls.map((call) => call.event);
+      const profiled =
+        calls.length > 0 ? profiler.add({ region, event, calls, callsOmitted: omitted, ...leadership }) : undefined;
+      const route = profiled?.route ?? (origin.trigger === "http" ? profiler.routeOfPath(origin.name) : origin.name);
+      const events = calls.map((call) => call.event).filter(({ afterOriginId }) => afterOriginId === undefined);
       const status = origin.trigger === "cron" ? (event.failed ? 500 : 200) : event.status;
       recorder?.addCalls(route, events);
-      if (http !== undefined && status !== null) {
-        recorder?.addRequest({ ...http, route, status, atMs: startedAtMs, before: group.before }, events);
+      if (http === undefined || status === null) {
+        return undefined;
       }
+      const received = { ...http, route, status, atMs: startedAtMs, before: group.before };
+      return {
+        received,
+        calls: events,
+        saved: events.length === 0 ? undefined : recorder?.addRequest(received, events),
+      };
     });
-    this.#finishing.add(finishing);
+    this.#track(finishing);
+    if (http !== undefined) {
+      this.#recorded.set(origin.id, finishing);
+    }
+    const [oldestId] = this.#recorded.keys();
+    if (oldestId !== undefined && this.#recorded.size > FINISHED_REQUESTS_MAX) {
+      this.#recorded.delete(oldestId);
+    }
+    for (const call of group.lateCalls) {
+      this.#addLateCall(call, origin.id);
+    }
   }
 }

@@ -25,7 +25,8 @@ import {
 } from "./limits.ts";
 
 type Session = Pick<Recording, "command" | "region" | "setsPort" | "memoryPrefix" | "startedAtMs" | "roundTripTimes">;
-type Accesses = Pick<SavedRequest, "reads" | "writes" | "hasEnqueued" | "lines">;
+type Accesses = Pick<SavedRequest, "reads" | "writes" | "hasEnqueued" | "lines" | "calls" | "lateCalls">;
+export type ReceivedRequest = Omit<SavedRequest, keyof Accesses>;
 
 export class SessionRecorder {
   readonly #session: Session;
@@ -91,39 +92,53 @@ export class SessionRecorder {
     }
   }
 
-  /** Takes the calls of every origin, so that a report can name what it did not replay. */
-  addCalls(route: string, calls: readonly CallEvent[]): void {
+  /**
+   * Takes the calls of every origin, so that a report can name what it did not replay.
+   * @param after the route of the request that caused them, and had already responded
+   */
+  addCalls(route: string, calls: readonly CallEvent[], after?: string): void {
     for (const call of calls) {
       const [site, caller] = call.frames;
       const isStrong = call.kind === "read" && call.consistency === "strong" && call.method !== "watch";
       if (isStrong && site !== undefined && this.#strongReads.size < RECORDED_LINES_MAX) {
-        this.#strongReads.set(`${site}\n${route}`, { site, route });
+        this.#strongReads.set(`${site}\n${after ?? route}`, { site, route: after ?? route });
       }
       const { trigger } = call.origin;
-      if (trigger !== "background" && trigger !== "queue") {
+      if (after !== undefined || (trigger !== "background" && trigger !== "queue")) {
         this.#servingSinceMs = Math.min(this.#servingSinceMs, call.startedAtMs);
       }
       const isStartUp = trigger === "background" && call.startedAtMs < this.#servingSinceMs;
       if (call.kind === "write" && site !== undefined && !isStartUp) {
         const keys = call.keys.map((key) => writtenKeyNameOf(hexToBytes(key)));
-        this.#addWriteLine({ site, caller, route }, keys.length > 0 ? keys : [NO_KEY]);
+        this.#addWriteLine({ site, caller, route, after }, keys.length > 0 ? keys : [NO_KEY]);
       }
       this.#hasHandledMessage ||= trigger === "queue";
     }
   }
 
-  /** @param received its `before` is used if no call has a versionstamp, as after a failed check */
-  addRequest(received: Omit<SavedRequest, keyof Accesses>, calls: readonly CallEvent[]): void {
-    // Just before its first commit; a request that retried has seen that data last.
+  /**
+   * @param received its `before` is used if no call has a versionstamp, as after a failed check
+   * @param outdated the result for the same request, before it made further calls
+   * @returns undefined if the recording is full
+   */
+  addRequest(
+    received: ReceivedRequest,
+    calls: readonly CallEvent[],
+    outdated?: SavedRequest,
+  ): SavedRequest | undefined {
+    if (outdated !== undefined) {
+      this.#removeRequest(outdated);
+    }
+    // Just before its first commit; a request that retried has seen that data last. Other requests may precede its late calls.
     const answered = calls.filter(({ versionstamp }) => versionstamp !== null);
-    const before = (answered.find(({ kind }) => kind === "write") ?? answered.at(-1))?.versionstamp;
+    const before = outdated?.before ?? (answered.find(({ kind }) => kind === "write") ?? answered.at(-1))?.versionstamp;
     const request = {
       ...received,
       ...accessesOf(calls),
       before: before ?? received.before,
     };
     this.#onRequest?.(request);
-    const key = `${request.route} ${request.status} ${request.writes.length > 0} ${request.lines}`;
+    const key = operationOf(request);
     const kept = this.#requestsByOperation.get(key) ?? [];
     const replaced =
       kept.length < RECORDED_REQUESTS_PER_OPERATION_MAX ? undefined : kept[RECORDED_REQUESTS_PER_OPERATION_MAX / 2];
@@ -134,11 +149,21 @@ export class SessionRecorder {
       (replaced === undefined && this.#requests >= RECORDED_REQUESTS_MAX);
     if (isFull) {
       this.#warnings.add("the recording reached its size limit, so later requests are missing");
-      return;
+      return undefined;
     }
     this.#requestsByOperation.set(key, [...kept.filter((other) => other !== replaced), request]);
     this.#requests += replaced === undefined ? 1 : 0;
     this.#bytes.requests += grownBytes;
+    return request;
+  }
+
+  #removeRequest(request: SavedRequest): void {
+    const kept = this.#requestsByOperation.get(operationOf(request)) ?? [];
+    if (kept.includes(request)) {
+      kept.splice(kept.indexOf(request), 1);
+      this.#requests--;
+      this.#bytes.requests -= sizeOf(request);
+    }
   }
 
   async snapshot(): Promise<Recording> {
@@ -161,10 +186,15 @@ export class SessionRecorder {
   }
 
   #addWriteLine(
-    { site, caller, route }: { site: string; caller: string | undefined; route: string },
+    {
+      site,
+      caller,
+      route,
+      after,
+    }: { site: string; caller: string | undefined } & Pick<SavedWriteLine, "route" | "after">,
     written: readonly string[],
   ): void {
-    const id = `${site}\n${caller}\n${route}`;
+    const id = `${site}\n${caller}\n${route}\n${after}`;
     const known = this.#writeLines.get(id);
     const keys = [...new Set([...(known?.keys ?? []), ...written])].slice(0, RECORDED_KEYS_PER_LINE_MAX);
     if (known !== undefined) {
@@ -177,6 +207,7 @@ export class SessionRecorder {
         ...lineAt(site),
         caller: caller === undefined ? undefined : lineAt(caller),
         route,
+        after,
         keys,
       });
     }
@@ -200,6 +231,10 @@ export class SessionRecorder {
   }
 }
 
+function operationOf({ route, status, writes, lines }: SavedRequest): string {
+  return `${route} ${status} ${writes.length > 0} ${lines}`;
+}
+
 function accessesOf(calls: readonly CallEvent[]): Accesses {
   const commits = calls.flatMap((call) => (call.kind === "write" ? call : []));
   return {
@@ -211,6 +246,8 @@ function accessesOf(calls: readonly CallEvent[]): Accesses {
     writes: commits.flatMap(({ database, keys }) => keys.map((key) => `${database}\0${key}`)),
     hasEnqueued: commits.some(({ entries, keys }) => entries > keys.length),
     lines: [...new Set(calls.map(({ frames }) => frames.join(" < ")))].sort(),
+    calls: calls.length,
+    lateCalls: calls.filter(({ afterOriginId }) => afterOriginId !== undefined).length,
   };
 }
 

@@ -59,13 +59,16 @@ function withRecordedWrites(
   const isRecordedIn = (route: string, { site, caller }: WriteLine): boolean =>
     recorded.some(
       (it) =>
-        comparable(it.route) === comparable(route) &&
+        comparable(it.after === undefined ? it.route : nameOf(it.after, secrets)) === comparable(route) &&
         (it.site === site || it.code === source.codeAt(site)) &&
         (it.caller?.site === caller || (caller !== undefined && it.caller?.code === source.codeAt(caller))),
     );
-  const byRoute = Map.groupBy(recorded, ({ route }) => (OUTSIDE_REQUESTS.test(route) ? null : comparable(route)));
+  const byRoute = Map.groupBy(recorded, ({ route, after }) => {
+    const cause = after === undefined ? route : nameOf(after, secrets);
+    return OUTSIDE_REQUESTS.test(cause) ? null : comparable(cause);
+  });
   const unsearched = [...byRoute].flatMap(([route, lines]) => {
-    // A replay attributes a write after the response to its request. It shows as one that the route did not make while recording.
+    // A replay may attribute a write that the recording did not. It shows as one that the route did not make while recording.
     const own = reached.filter(
       (line) =>
         line.isSearched &&
@@ -95,7 +98,11 @@ function withRecordedWrites(
 function withUnreplayedRoutes(recording: Recording, results: readonly FailedCallResult[]): readonly FailedCallResult[] {
   const secrets = new Secrets(recording);
   const known = new Set(["queue", ...results.map(({ route }) => comparable(route))]);
-  const recorded = new Set([...recording.requests, ...recording.writeLines].map(({ route }) => nameOf(route, secrets)));
+  const routes = [
+    ...recording.requests.map(({ route }) => route),
+    ...recording.writeLines.map((it) => it.after ?? it.route),
+  ];
+  const recorded = new Set(routes.map((route) => nameOf(route, secrets)));
   const others = [...recorded].filter((route) => !known.has(comparable(route)) && !recording.isOnePair);
   return [...results, ...others.map((route) => notCheckedFailedCalls(route, "it was not replayed"))];
 }

@@ -18,7 +18,7 @@ const body = z.string().nullable();
 const fetches = z.array(z.object({ method: z.string(), url: z.url(), status: z.int().nullable(), headers, body }));
 const line = z.object({ site: z.string(), code: z.string().nullable() });
 const recordingSchema: z.ZodType<Recording> = z.object({
-  version: z.literal([1, 2, 3, RECORDING_VERSION]).transform((): typeof RECORDING_VERSION => RECORDING_VERSION),
+  version: z.literal([1, 2, 3, 4, RECORDING_VERSION]).transform((): typeof RECORDING_VERSION => RECORDING_VERSION),
   command: z.array(z.string()).min(1),
   region: z.string(),
   // Before version 4, PORT was always set.
@@ -38,6 +38,7 @@ const recordingSchema: z.ZodType<Recording> = z.object({
       ...{ route: z.string(), status: z.int(), atMs: z.number().positive(), before: z.string().regex(/^[0-9a-f]*$/) },
       ...{ reads: headers, writes: z.array(z.string()), hasEnqueued: z.boolean() },
       lines: z.array(z.string()).default([]),
+      ...{ calls: z.int().default(0), lateCalls: z.int().default(0) },
     }),
   ),
   fetches,
@@ -46,7 +47,14 @@ const recordingSchema: z.ZodType<Recording> = z.object({
   roundTripTimes: z.array(z.object({ region: z.string(), primaryMs: z.number(), nearestMs: z.number() })).default([]),
   // Versions 1 and 2 lack these, and the lines of a request.
   writeLines: z
-    .array(line.extend({ caller: line.optional(), route: z.string(), keys: z.array(z.string()).default([]) }))
+    .array(
+      line.extend({
+        caller: line.optional(),
+        route: z.string(),
+        after: z.string().optional(),
+        keys: z.array(z.string()).default([]),
+      }),
+    )
     .default([]),
   warnings: z.array(z.string()),
   isOnePair: z.boolean().optional(),
