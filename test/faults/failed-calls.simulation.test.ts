@@ -119,13 +119,36 @@ test.each<[result: string, specimen: Handler, twin: Handler]>([
     },
   ],
 ])("failed calls: %s has a specimen, and a repaired twin without it", async (result, specimen, twin) => {
-  const resultOf = async (handler: Handler) =>
-    (await check(handler)).failedCalls?.find(({ route }) => route === "POST /act");
   expect(await resultOf(specimen)).toMatchObject({
     result,
     site: expect.stringMatching(/failed-calls\.simulation\.test\.ts:\d+$/),
   });
   expect(await resultOf(twin)).toMatchObject({ result: "no-effect" });
+});
+
+const resultOf = async (handler: Handler) =>
+  (await check(handler)).failedCalls?.find(({ route }) => route === "POST /act");
+
+test.for([{ code: 0, message: "Speichern fehlgeschlagen" }, { code: 0, message: "保存失败" }, { code: -1 }])(
+  "failed calls: the response %j with status 200 is an error",
+  async (error) => {
+    const save: Handler = (kv) =>
+      kv.set(["name"], "Ada").then(
+        () => ({ code: 0, message: "Gespeichert" }),
+        () => error,
+      );
+    expect(await resultOf(save)).toMatchObject({ result: "no-effect" });
+  },
+);
+
+test("failed calls: a retry that ends with a higher revision has finished", async () => {
+  const publish: Handler = async (kv) => {
+    for (const state of ["running", "ready"]) {
+      const { value } = await kv.get<{ revision: number }>(["report"]);
+      await kv.set(["report"], { state, revision: (value?.revision ?? 0) + 1 });
+    }
+  };
+  expect(await resultOf(publish)).toMatchObject({ result: "records-left" });
 });
 
 test("failed calls: a request that does not replay is listed as not checked", async () => {

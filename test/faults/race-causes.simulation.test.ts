@@ -1,4 +1,5 @@
 // How findings are separated and grouped. These tests are outside packages/, whose lines never count as an application's.
+import { readFileSync } from "node:fs";
 import { realTime } from "@kvorum/runtime";
 import type { Kv } from "@kvorum/sdk";
 import { findRaces, formatRaceReport } from "kvorum/testing";
@@ -126,4 +127,95 @@ test("formatRaceReport: a hundred routes that were not checked take a few lines"
   });
   expect(text).toContain("100 routes  not checked: no time");
   expect(text).toContain("Not checked: 88 more");
+});
+
+const loadDraft = async (kv: Kv) => (await kv.get<Draft>(["draft"])).value as Draft;
+const createDraft = (kv: Kv) => kv.set(["draft"], { members: [], text: "first", approved: null, revision: 0 });
+
+interface Draft {
+  readonly members: readonly string[];
+  readonly text: string;
+  readonly approved: string | null;
+  readonly revision: number;
+}
+
+async function updateDraft(kv: Kv, change: (draft: Draft) => Partial<Draft>): Promise<void> {
+  for (let ok = false; !ok; ) {
+    const entry = await kv.get<Draft>(["draft"]);
+    const draft = entry.value as Draft;
+    const next = { ...draft, ...change(draft), revision: draft.revision + 1 };
+    ({ ok } = await kv.atomic().check(entry).set(entry.key, next).commit());
+  }
+}
+
+const DRAFT_ACTIONS = {
+  invite: async (kv: Kv) => {
+    const isMember = (await loadDraft(kv)).members.includes("ada");
+    return isMember ? undefined : updateDraft(kv, ({ members }) => ({ members: [...members, "ada"] }));
+  },
+  edit: async (kv: Kv) => {
+    const { text, approved } = await loadDraft(kv);
+    await (text === "second" || approved !== null ? undefined : updateDraft(kv, () => ({ text: "second" })));
+  },
+  approve: (kv: Kv) => updateDraft(kv, ({ text }) => ({ approved: text })),
+};
+
+const codeAt = (site: string) =>
+  readFileSync(import.meta.filename, "utf8").split("\n")[Number(site.split(":").at(-1)) - 1];
+
+test("findRaces: decisions outside a correct retry function are separate findings, each with its most harmful example", async () => {
+  const { findings } = await findRaces({ setup: createDraft, actions: DRAFT_ACTIONS }, { runs: 30 });
+  expect(findings.map(({ site, pairs }) => [codeAt(site), pairs[0]])).toEqual([
+    [expect.stringContaining("const isMember"), ["invite", "invite"]],
+    [expect.stringContaining("const { text, approved }"), ["edit", "approve"]],
+  ]);
+});
+
+test("findRaces: the ids that 0.6.0 gave those decisions still accept them", async () => {
+  const accept = ["invite", "edit"].map((name) => `torn-read:${name}:draft`);
+  const report = await findRaces({ setup: createDraft, actions: DRAFT_ACTIONS, accept }, { runs: 30 });
+  expect(report).toMatchObject({ ok: true, warnings: [] });
+});
+
+test("findRaces: two callers of one unchecked helper are separate findings", async () => {
+  const save = async (kv: Kv, draft: Draft) => void (await kv.set(["draft"], draft));
+  const invite = async (kv: Kv) => {
+    const draft = await loadDraft(kv);
+    await save(kv, { ...draft, members: [...draft.members, "ada"] });
+  };
+  const append = async (kv: Kv) => {
+    const draft = await loadDraft(kv);
+    await save(kv, { ...draft, text: `${draft.text}!` });
+  };
+  const { findings } = await findRaces({ setup: createDraft, actions: { invite, append } });
+  expect(findings.map(({ ids }) => ids)).toEqual([["lost-update:invite:draft"], ["lost-update:append:draft"]]);
+});
+
+test.for([true, false])(
+  "findRaces: a list that is shuffled in place hides no race, and adds none (checked: %s)",
+  async (isChecked) => {
+    const words = ["apple", "brick", "cloud"];
+    const start = async (kv: Kv): Promise<void> => {
+      const [word] = words.sort(() => Math.random() - 0.5);
+      for (let ok = false; !ok; ) {
+        const entry = await kv.get<{ games: number }>(["game"]);
+        const write = kv.atomic().set(entry.key, { word, games: (entry.value?.games ?? 0) + 1 });
+        ({ ok } = await (isChecked ? write.check(entry) : write).commit());
+      }
+    };
+    expect(await findRaces({ actions: { start } })).toMatchObject({ ok: isChecked, notChecked: [] });
+  },
+);
+
+test("findRaces: a difference that only memory can cause is not checked", async () => {
+  let inFlight = 0;
+  const save = async (kv: Kv): Promise<number> => {
+    const others = inFlight++;
+    await kv.set(["name"], "Ada");
+    inFlight--;
+    return others;
+  };
+  expect(formatRaceReport(await findRaces({ actions: { save } }))).toMatch(
+    /^Not checked: save \+ save: .*memory\n\nIncomplete/,
+  );
 });

@@ -8,6 +8,12 @@ export const PAIR_RUNS_DEFAULT = 200;
 export const PAIR_RUNS_MIN = 8;
 /** Repetitions of the serial orders when their outcomes depend on values that a run does not control. */
 export const UNCONTROLLED_REPEATS = 8;
+/** Equal outcomes of one schedule, and of each serial order, that show that the application's memory does not affect them. */
+export const REPEATABLE_SAMPLES = 3;
+/** Outcomes of each that are compared otherwise. A value with two states then separates them by chance once in 30,000 times. */
+export const MEMORY_SAMPLES = 8;
+/** Stack frames that are searched for the function that made a decision, and that tell one source of random values from another. */
+export const STACK_FRAMES_MAX = 48;
 /** Pinned random values between two commits. Later ones vary, so that a loop that draws until it has distinct values ends. */
 export const PINNED_DRAWS_MAX = 500;
 /** A masked value that has at most this fraction of its serial size has lost a part. Ids vary less in length. */
@@ -60,6 +66,14 @@ export const CALL_DELAY_MS_MAX = 1_000;
 export const EXPIRY_DELAY_MS = 60_000;
 /** How long together() waits for delayed messages after its actors have finished: the default backoff schedule takes 96 s. */
 export const QUEUE_DRAIN_MS = 120_000;
+/** A timer with a longer delay does not fire after its request's response. */
+export const LATE_TIMER_DELAY_MS_MAX = 120_000;
+/** Timers that fire after one request's response. An interval never ends by itself. */
+export const LATE_TIMERS_MAX = 10;
+/** Real time for which a request's first replay waits for calls that followed its response in the recording, as after a file read. */
+export const FIRST_LATE_WAIT_MS = 1_000;
+/** The same in later replays: this, plus a multiple of the longest wait of the first. */
+export const LATE_WAIT_MS_MIN = 200;
 /** Commits that a failover may lose. */
 export const LOST_COMMITS_MAX = 3;
 

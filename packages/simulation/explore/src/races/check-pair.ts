@@ -3,16 +3,17 @@ import { mustExist } from "@kvorum/base";
 import { MISTAKE_EXAMPLES_MAX } from "../limits.ts";
 import { conflicts, keyId } from "../model/footprint.ts";
 import { describeFailure } from "../options.ts";
-import { type Diagnosis, firstKeyOf, refineWithSerialRuns } from "../report/diagnose.ts";
+import { type Diagnosis, firstKeyOf, isOverwrite, refineWithSerialRuns, replacedReads } from "../report/diagnose.ts";
 import { rowsOf, shorten } from "../report/format-trace.ts";
 import { collectionOf, formatValue, partsOfKey, subcollectionOf, withHiddenValues } from "../report/format-value.ts";
-import { framesOf, siteOf } from "../run/trace.ts";
+import { findFork } from "../run/stacks.ts";
+import { follow, framesOf, hasEnqueued, type Schedule, type Step, scheduleOf, siteOf } from "../run/trace.ts";
 import { type Coverage, search, shrink } from "../search/search.ts";
 import { type Classification, cacheFillsOf, hasDeviation } from "./classify-run.ts";
 import { keyNameOf } from "./key-names.ts";
 import type { OutcomeText } from "./outcome.ts";
-import { comparable, type Finding, type FindingKind } from "./race-report.ts";
-import type { ActionsRun } from "./run-actions.ts";
+import { comparable, type Finding } from "./race-report.ts";
+import type { ActionsRun, RaceAction } from "./run-actions.ts";
 import { RunChecker } from "./run-checker.ts";
 import { exactText, programOf, type Subject } from "./serial-outcomes.ts";
 
@@ -27,6 +28,11 @@ export type Anomaly = Omit<Finding, "pairs" | "routes" | "ids" | "isAccepted"> &
   readonly call: string;
   /** The places in the code that make up the mistake. Anomalies that share one have the same cause. */
   readonly places: readonly string[];
+  /** Places that several causes may share. They only lead an anomaly with an uncertain diagnosis to a certain one. */
+  readonly relatedPlaces: readonly string[];
+  /** It is an overwrite, or a decision on an outdated read. */
+  readonly isCertain: boolean;
+  readonly harm: number;
   /** The actions of the pair that take part. A queue handler can race with itself beside any request. */
   readonly participants: readonly string[];
 };
@@ -59,13 +65,27 @@ export async function checkPair(given: Subject, { onAnomaly, shouldStop }: PairL
         ? other.diagnoses.find((diagnosis) => !found.isConfirmed || mistakeOf(diagnosis, run, subject) === mistake)
         : undefined;
     let diagnosis: Diagnosis | undefined;
+    let { harm } = found;
     const stillFails = async (other: ActionsRun): Promise<boolean> => {
-      diagnosis = diagnosisIn(await checker.findViolation(other));
+      const violation = await checker.findViolation(other);
+      diagnosis = diagnosisIn(violation);
+      harm = violation?.harm ?? harm;
       return diagnosis !== undefined;
     };
     const smallest = await shrink(program, run, stillFails, subject.options.isBudgetSpent);
     const last = mustExist<Diagnosis>(diagnosis, "the diagnosis of the shrunk run");
-    return withHiddenValues(subject.hide, () => describe(smallest, found.kind, last, serial.runs, subject));
+    const describeAs = (shown: ActionsRun, it: Diagnosis, effect: Pick<Classification, "kind" | "harm">): Anomaly =>
+      withHiddenValues(subject.hide, () => describe(shown, effect, it, serial.runs, subject));
+    const anomaly = describeAs(smallest, last, { kind: found.kind, harm });
+    const schedule = found.kind === "race" && !found.isConfirmed ? scheduleWithoutRetry(smallest) : undefined;
+    const direct = schedule && (await program(() => follow(schedule), true));
+    const violation = direct && (await checker.findViolation(direct));
+    const [decision] = violation?.kind === "race" ? violation.diagnoses : [];
+    if (direct === undefined || violation === undefined || decision?.released === undefined) {
+      return anomaly;
+    }
+    const { releasedIds, ...blamed } = describeAs(direct, decision, violation);
+    return { ...blamed, releasedIds: [anomaly.id, ...releasedIds, ...anomaly.releasedIds] };
   };
   let runs = 0;
   const cacheFills = new Set<string>();
@@ -78,11 +98,12 @@ export async function checkPair(given: Subject, { onAnomaly, shouldStop }: PairL
     const found = await checker.findViolation(run);
     for (const diagnosis of found?.diagnoses ?? []) {
       const mistake = mistakeOf(diagnosis, run, subject);
-      const example = `${found?.kind} ${mistake} ${diagnosis.mayBeCacheFill} ${found?.isConfirmed ? diagnosis.step?.task.id : found?.key}`;
-      const count = counts.get(`${found?.kind} ${mistake}`) ?? 0;
+      const variant = `${found?.kind} ${mistake} ${found?.harm}`;
+      const example = `${variant} ${diagnosis.mayBeCacheFill} ${found?.isConfirmed ? diagnosis.step?.task.id : found?.key}`;
+      const count = counts.get(variant) ?? 0;
       if (found !== undefined && !seen.has(example) && count < MISTAKE_EXAMPLES_MAX) {
         seen.add(example);
-        counts.set(`${found.kind} ${mistake}`, count + 1);
+        counts.set(variant, count + 1);
         const anomaly = await minimize(run, found, mistake);
         if (diagnosis.mayBeCacheFill && diagnosis.key !== undefined && found.diagnoses.length > 1) {
           doubtful.set(keyId("", diagnosis.key), anomaly);
@@ -100,16 +121,74 @@ export async function checkPair(given: Subject, { onAnomaly, shouldStop }: PairL
   return { ...coverage, inconclusiveReason: checker.inconclusiveReason };
 }
 
+/**
+ * If an actor retried after a read that it had made before its retry loop, either may be the mistake. In this schedule the other actor
+ * runs right after that read, so no retry is needed.
+ */
+function scheduleWithoutRetry(run: ActionsRun): Schedule | undefined {
+  const { read, write } = replacedReads(run.steps).find(({ hasFailedCheck }) => hasFailedCheck) ?? {};
+  const readAt = read === undefined ? -1 : run.steps.indexOf(read);
+  const next = run.steps.slice(readAt).find(({ task }) => task.actor === write?.task.actor);
+  const choices = run.choices.filter(({ step }) => step <= readAt);
+  return read && next && [...scheduleOf({ ...run, choices }), `${read.task.id}>${next.task.id}`];
+}
+
 /** Identifies a mistake across the schedules of a pair, without call sites, which most runs do not capture. */
 function mistakeOf({ cause, step, key }: Diagnosis, { actors }: ActionsRun, { actions }: Subject): string {
   const keyName = keyNameOf(key, step, actions[actors.indexOf(step?.task.actor ?? "")]?.input);
   return `${cause} ${step?.task.actor} ${subcollectionOf(key)} ${keyName}`;
 }
 
-function placesOf({ cause, step, first, key }: Diagnosis, action: string): readonly string[] {
-  const [site, caller] = step === undefined ? [] : framesOf(step);
+/** Which line to change. A function that many routes share is not the cause if each of them needs a fix of its own. */
+function locate(
+  diagnosis: Diagnosis,
+  steps: readonly Step[],
+  action: string,
+): Pick<Anomaly, "site" | "places" | "relatedPlaces" | "isCertain" | "explanation"> {
+  const { cause, step, first, explanation, released } = diagnosis;
+  const site = step === undefined ? "" : siteOf(step);
+  const places = placesOf(diagnosis, action, site);
+  const fork = first && step && findForkBefore(first, step);
+  const isInHelper = fork?.isSecondInHelper === true;
+  if (isOverwrite(diagnosis)) {
+    const own = isInHelper ? placesOf(diagnosis, action, `${site} < ${fork.site}`) : places;
+    const source = isInHelper ? ` Its read began at ${fork.site}.` : "";
+    const relatedPlaces = [...places, ...(first && step ? [decisionOf(first, step).place] : [])];
+    return { site, places: own, relatedPlaces, isCertain: true, explanation: explanation + source };
+  }
+  const hasChecks = (step?.task.footprint.reads.length ?? 0) > 0;
+  const isBehindHelper = (cause === "unchecked-read" || cause === "phantom") && isInHelper && hasChecks;
+  if (first && step && (released !== undefined || isBehindHelper)) {
+    const decision = decisionOf(first, step);
+    return { site: decision.site, places: [decision.place], relatedPlaces: [], isCertain: true, explanation };
+  }
+  const relatedPlaces = replacedReads(steps).map(({ read, commit }) => decisionOf(read, commit).place);
+  return { site, places, relatedPlaces, isCertain: false, explanation };
+}
+
+/** The line that gets the result of the read, in the function that also leads to the commit. */
+function decisionOf(read: Step, commit: Step): { readonly site: string; readonly place: string } {
+  const site = findForkBefore(read, commit)?.site ?? siteOf(read);
+  return { site, place: `decision ${site} ${siteOf(commit)}` };
+}
+
+/** A commit's stack lacks a caller that returns the promise without awaiting it. The first call of the same function has it. */
+function findForkBefore(read: Step, commit: Step): ReturnType<typeof findFork> {
+  for (let step: Step | undefined = commit; step !== undefined && step !== read; step = step.previous) {
+    const fork =
+      step === commit || conflicts(step.task.footprint, commit.task.footprint) ? findFork(read, step) : undefined;
+    if (fork !== undefined) {
+      return fork;
+    }
+  }
+  return undefined;
+}
+
+/** @param site stands for the line of the step */
+function placesOf({ cause, step, first, key }: Diagnosis, action: string, site: string): readonly string[] {
+  const [, caller] = step === undefined ? [] : framesOf(step);
   const earlier = first === undefined ? [] : framesOf(first);
-  if (site === undefined) {
+  if (site === "") {
     return [];
   }
   // One line may be a helper that writes every kind of record.
@@ -132,7 +211,7 @@ function placesOf({ cause, step, first, key }: Diagnosis, action: string): reado
 
 function describe(
   run: ActionsRun,
-  kind: FindingKind,
+  { kind, harm }: Pick<Classification, "kind" | "harm">,
   ofSchedule: Diagnosis,
   serial: readonly ActionsRun[],
   { actions, hide }: Subject,
@@ -152,22 +231,32 @@ function describe(
     .map(exactText)
     .map((exact) => ({ observed: without(observed, linesOf(exact)), serial: without(linesOf(exact), observed) }))
     .sort((a, b) => a.observed.length + a.serial.length - b.observed.length - b.serial.length);
-  const { name: action = "handler", input } = actions[run.actors.indexOf(step?.task.actor ?? "")] ?? {};
+  const actionOf = (it: Step | undefined): Partial<RaceAction> =>
+    actions[run.actors.indexOf(it?.task.actor ?? "")] ?? {};
+  const { name: action = "handler", input } = actionOf(step);
   const keyName = keyNameOf(key, step, input);
-  const idOf = (name: string, prefix: unknown): string =>
-    [kind === "conflict" ? kind : name, action, ...(typeof prefix === "string" ? [hide?.(prefix) ?? prefix] : [])].join(
+  const idOf = (name: string, prefix: unknown, actor = action): string =>
+    [kind === "conflict" ? kind : name, actor, ...(typeof prefix === "string" ? [hide?.(prefix) ?? prefix] : [])].join(
       ":",
     );
+  const releasedIdsOf = (old: Diagnosis): readonly string[] => {
+    const { name = "handler", input: own } = actionOf(old.step);
+    const prefixes = [keyNameOf(old.key, old.step, own), collectionOf(old.key), old.key && partsOfKey(old.key)[0]];
+    return prefixes.map((prefix) => comparable(idOf(old.cause, prefix, name)));
+  };
+  const location = locate(diagnosis, run.steps, action);
+  const lastCallAt = run.steps.findLastIndex(({ task }) => task.action.kind !== "time" || !task.isLate);
   return {
     kind,
     cause,
-    site: step === undefined ? "" : siteOf(step),
-    explanation: run.failure === null ? diagnosis.explanation : `In this order, ${describeFailure(run.failure)}.`,
+    harm,
+    ...location,
+    explanation: run.failure === null ? location.explanation : `In this order, ${describeFailure(run.failure)}.`,
     fix:
       run.failure === null
         ? fix + (closest?.observed.some((line) => line.startsWith("sent ")) ? SEND_ONCE : "")
         : "Take locks in one order, and bound every wait and retry loop.",
-    schedule: rowsOf(run.steps.slice(run.firstActionStep)),
+    schedule: rowsOf(run.steps.slice(run.firstActionStep, lastCallAt + 1)),
     observed: run.failure === null ? excerpt(closest?.observed, closest?.serial) : [],
     serial: run.failure === null ? excerpt(closest?.serial, closest?.observed) : [],
     action,
@@ -175,10 +264,10 @@ function describe(
     releasedIds: [
       idOf(cause, collectionOf(key)),
       ...[cause, run.failure === null ? ofSchedule.cause : cause].map((name) => idOf(name, key && partsOfKey(key)[0])),
+      ...(diagnosis.released === undefined ? [] : releasedIdsOf(diagnosis.released)),
     ],
     keyName,
     call: step === undefined ? "" : framesOf(step).join(),
-    places: placesOf(diagnosis, action),
     participants: actions.filter((_, i) => takesPart(run, run.actors[i], diagnosis)).map(({ name }) => name),
   };
 }
@@ -189,12 +278,7 @@ function takesPart({ steps, firstActionStep }: ActionsRun, actor: string | undef
   const own = tasks.filter((task) => task.actor === actor);
   return (
     step?.task.actor === actor ||
-    own.some(
-      ({ action }) =>
-        action.kind === "call" &&
-        action.operation.kind === "commit" &&
-        (action.operation.write.enqueues?.length ?? 0) > 0,
-    ) ||
+    steps.slice(firstActionStep).some((it) => it.task.actor === actor && hasEnqueued(it)) ||
     own.some(({ footprint }) => tasks.some((other) => other.actor !== actor && conflicts(footprint, other.footprint)))
   );
 }

@@ -6,6 +6,7 @@ import type { CommonOptions } from "../options.ts";
 import { isOverwrite } from "../report/diagnose.ts";
 import { attemptedMutationsOf, framesOf, locatedCommitsOf } from "../run/trace.ts";
 import { type Anomaly, checkPair } from "./check-pair.ts";
+import { HARM } from "./classify-run.ts";
 import { NO_KEY, writtenKeyNameOf } from "./key-names.ts";
 import {
   type Finding,
@@ -227,34 +228,45 @@ function isAcceptedWith(accepted: Anomaly, other: Anomaly): boolean {
 }
 
 /**
- * Anomalies of one kind that share a place become one finding, with an overwrite as its example if there is one. Only overwrites
- * join two findings: the diagnosis of any other anomaly is less certain, and must not hide one race in another.
+ * Anomalies of one kind that share a place become one finding. Only certain ones join two findings: another diagnosis must not hide
+ * one race in another. The example is an overwrite if there is one, and among equals the most harmful.
  */
 function groupByCause(found: readonly Occurrence[], accept: readonly string[]): readonly Finding[] {
   const linksOf = ({ anomaly: { kind, id, places } }: Occurrence): readonly string[] =>
     (places.length > 0 ? places : [id]).map((place) => `${kind} ${place}`);
-  let causes: { readonly links: ReadonlySet<string>; readonly group: Occurrence[] }[] = [];
-  for (const occurrence of found.toSorted((a, b) => Number(isOverwrite(b.anomaly)) - Number(isOverwrite(a.anomaly)))) {
-    const links = linksOf(occurrence);
-    const joined = [...new Set(links.flatMap((link) => causes.filter((cause) => cause.links.has(link))))];
-    const overwritten = joined.find(({ group }) => group.some(({ anomaly }) => isOverwrite(anomaly)));
-    if (overwritten !== undefined && !isOverwrite(occurrence.anomaly)) {
-      overwritten.group.push(occurrence);
+  const allLinksOf = (occurrence: Occurrence): readonly string[] => {
+    const { kind, relatedPlaces } = occurrence.anomaly;
+    return [...relatedPlaces.map((place) => `${kind} ${place}`), ...linksOf(occurrence)];
+  };
+  const rankOf = ({ anomaly }: Occurrence): number => Number(isOverwrite(anomaly)) + Number(anomaly.isCertain);
+  let causes: {
+    readonly links: ReadonlySet<string>;
+    readonly allLinks: ReadonlySet<string>;
+    readonly group: Occurrence[];
+  }[] = [];
+  for (const occurrence of found.toSorted((a, b) => rankOf(b) - rankOf(a))) {
+    const certain = allLinksOf(occurrence)
+      .flatMap((link) => causes.filter(({ allLinks }) => allLinks.has(link)))
+      .find(({ group }) => group.some((other) => rankOf(other) > rankOf(occurrence)));
+    if (certain !== undefined) {
+      certain.group.push(occurrence);
       continue;
     }
+    const joined = [...new Set(linksOf(occurrence).flatMap((link) => causes.filter(({ links }) => links.has(link))))];
     const group = [...joined.flatMap((cause) => cause.group), occurrence];
-    causes = [...causes.filter((cause) => !joined.includes(cause)), { links: new Set(group.flatMap(linksOf)), group }];
+    const cause = { links: new Set(group.flatMap(linksOf)), allLinks: new Set(group.flatMap(allLinksOf)), group };
+    causes = [...causes.filter((other) => !joined.includes(other)), cause];
   }
   const parts = causes.flatMap(({ group }) => {
     const accepted = group.flatMap(({ anomaly }) => (accept.includes(anomaly.id) ? anomaly : []));
     return [...Map.groupBy(group, ({ anomaly }) => accepted.some((it) => isAcceptedWith(it, anomaly)))];
   });
   const findings = parts.map(([isAccepted, group]): Finding => {
-    const shown = withoutUnrelatedActions(group);
-    const { id, action, releasedIds, keyName, call, places, participants, ...example } = mustExist(
-      shown[0],
-      "an anomaly",
-    ).anomaly;
+    const shown = withoutUnrelatedActions(group).toSorted(
+      (a, b) => rankOf(b) - rankOf(a) || harmOf(b.anomaly) - harmOf(a.anomaly),
+    );
+    const { id, action, releasedIds, keyName, call, places, relatedPlaces, isCertain, harm, participants, ...example } =
+      mustExist(shown[0], "an anomaly").anomaly;
     const pairs = [...new Map(shown.map(({ pair }) => [pair.toSorted().join("\n"), pair])).values()];
     const ids = [...new Set(group.map(({ anomaly }) => anomaly.id))];
     // Checking the overwritten key does not fix a phantom in the same commit.
@@ -264,6 +276,11 @@ function groupByCause(found: readonly Occurrence[], accept: readonly string[]): 
     return { ...example, fix, pairs, routes: [...new Set(pairs.flat())], ids, isAccepted };
   });
   return findings.sort((a, b) => Number(b.kind === "race") - Number(a.kind === "race"));
+}
+
+/** A number that an overwrite changes is a lost count or amount, and not just a revision. */
+function harmOf(anomaly: Anomaly): number {
+  return isOverwrite(anomaly) && anomaly.harm === HARM.numbers ? HARM.data : anomaly.harm;
 }
 
 /** Omits a pair in which only one action takes part, if a pair of two participants has that action. */

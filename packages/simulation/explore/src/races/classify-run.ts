@@ -28,20 +28,26 @@ export interface Classification {
   readonly diagnoses: readonly Mistake[];
   /** Each diagnosis has evidence of its own. Otherwise there is one, the likeliest for this schedule. */
   readonly isConfirmed: boolean;
+  /** One of HARM. */
+  readonly harm: number;
 }
+
+/** Ranks the examples of a finding by what differs from the closest serial order. */
+export const HARM = { response: 0, numbers: 1, data: 2, sent: 3, processEnds: 4 } as const;
 
 export async function classifyRun(
   run: ActionsRun,
   masked: OutcomeText,
   references: References,
 ): Promise<Classification> {
-  const likeliest = { diagnoses: [diagnose(run.steps)], isConfirmed: false };
+  const harm = run.failure === null ? harmOf(masked, references.serial) : HARM.processEnds;
+  const likeliest = { diagnoses: [diagnose(run.steps)], isConfirmed: false, harm };
   if (run.failure !== null) {
     return { kind: "race", ...likeliest };
   }
   const conflict = await findReportedConflict(run, masked, references);
   if (conflict !== undefined) {
-    return { kind: "conflict", diagnoses: [conflict], isConfirmed: true };
+    return { kind: "conflict", diagnoses: [conflict], isConfirmed: true, harm };
   }
   const isStale = run.steps.some(({ deviations }) =>
     deviations.some(({ kind }) => kind === "stale" || kind === "skip"),
@@ -50,7 +56,23 @@ export async function classifyRun(
     return { kind: "stale-read", ...likeliest };
   }
   const diagnoses = hasDeviation(run) ? [] : harmfulReads(run, masked, references);
-  return { kind: "race", ...(diagnoses.length > 0 ? { diagnoses, isConfirmed: true } : likeliest) };
+  return { kind: "race", ...(diagnoses.length > 0 ? { diagnoses, isConfirmed: true, harm } : likeliest) };
+}
+
+function harmOf(masked: OutcomeText, serial: readonly OutcomeText[]): number {
+  const differsIn = (start: string): boolean => !hasDataOf(masked, serial, (line) => line.startsWith(start));
+  if (differsIn("unhandled ") || differsIn("sent ")) {
+    return differsIn("unhandled ") ? HARM.processEnds : HARM.sent;
+  }
+  if (!differsIn("")) {
+    return HARM.response;
+  }
+  // A repeated update may only raise a revision number.
+  const withoutNumbers = (it: OutcomeText): OutcomeText => ({
+    ...it,
+    data: it.data.map((line) => line.replace(/\d+/g, "")),
+  });
+  return hasDataOf(withoutNumbers(masked), serial.map(withoutNumbers)) ? HARM.numbers : HARM.data;
 }
 
 /** Whether more than the order of calls differs from a serial run. */

@@ -84,13 +84,15 @@ test("findRaces: a retry that reads again, and commits the value of its first at
   expect((await findRaces({ actions: { append } })).ok).toBe(false);
 });
 
-test("findRaces: an overwritten value that no run can repeat is not checked", async () => {
+test("findRaces: an overwritten value that no run can repeat is a race if a word shows it, and is not checked otherwise", async () => {
   let id = 1_000_000;
-  const count = async (kv: Kv) =>
-    void (await kv.set(["a"], `${Number((await kv.get<string>(["a"])).value?.[0] ?? 0) + 1} ${id++}`));
-  expect(formatRaceReport(await findRaces({ actions: { count } }))).toMatch(
-    /^Not checked: count \+ count: \["a"\].*\n\nIncomplete/,
-  );
+  const reportWith = async (separator: string) => {
+    const count = async (kv: Kv) =>
+      void (await kv.set(["a"], `${Number((await kv.get<string>(["a"])).value?.[0] ?? 0) + 1}${separator}${id++}`));
+    return formatRaceReport(await findRaces({ actions: { count } }));
+  };
+  expect(await reportWith(" ")).toMatch(/^Race: lost-update/);
+  expect(await reportWith("")).toMatch(/^Not checked: count \+ count: \["a"\].*\n\nIncomplete/);
 });
 
 test("findRaces: says what it could not examine", async () => {

@@ -5,10 +5,11 @@
 
 import { equalBytes } from "@kvorum/base";
 import type { SentRequest } from "@kvorum/hook/replay";
-import { singleKeyRange } from "@kvorum/keyspace";
+import { partsOfVersionstamp, singleKeyRange } from "@kvorum/keyspace";
 import { readRanges, type WrittenKey } from "@kvorum/kv";
 import type { Log, Snapshot } from "../model/log.ts";
 import { decodeStored, formatValue, type MapLeaf, partsOfKey, Words } from "../report/format-value.ts";
+import type { Step } from "../run/trace.ts";
 
 export interface ActionResult {
   readonly verb: "returned" | "threw";
@@ -24,7 +25,8 @@ export interface RunOutcome {
 }
 
 type Change =
-  | { readonly kind: "set"; readonly key: unknown; readonly value: unknown }
+  /** `replaced`: the key had this value until work after a response changed it. */
+  | { readonly kind: "set" | "replaced"; readonly key: unknown; readonly value: unknown }
   | { readonly kind: "deleted"; readonly key: unknown }
   | { readonly kind: "enqueued" | "sent" | "unhandled"; readonly value: unknown };
 
@@ -83,6 +85,31 @@ export function outcomeOf(
   return { results, changes: [...records, ...messages, ...changesOfSent(sent), ...errors], initialValues };
 }
 
+/** Adds the values that actions wrote and their timers replaced. Otherwise a timer that resets a counter would hide its lost update. */
+export function withReplacedValues(
+  outcome: RunOutcome,
+  steps: readonly Step[],
+  snapshots: readonly Snapshot[],
+): RunOutcome {
+  const replaced: Change[] = [];
+  /** By key, the actors that have written it without a timer, and whether the last write was such a one. */
+  const writers = new Map<string, { readonly actors: ReadonlySet<string>; readonly isLast: boolean }>();
+  for (const { task, outcome: result } of steps.some((step) => step.task.deferral === "scheduled") ? steps : []) {
+    const index = result?.kind === "committed" ? partsOfVersionstamp(result.versionstamp).index : -1;
+    const before = snapshots[index - 1];
+    for (const key of snapshots[index]?.written ?? []) {
+      const { actors = new Set<string>(), isLast = false } = writers.get(key.id) ?? {};
+      const isTimer = task.deferral === "scheduled";
+      const value = isTimer && isLast && actors.has(task.actor) ? before && valueAt(before, key) : undefined;
+      if (value !== undefined) {
+        replaced.push({ kind: "replaced", key: partsOfKey(key.key), value: decodeStored(value) });
+      }
+      writers.set(key.id, { actors: isTimer ? actors : new Set([...actors, task.actor]), isLast: !isTimer });
+    }
+  }
+  return { ...outcome, changes: [...outcome.changes, ...replaced] };
+}
+
 /** A server applies requests with the same Idempotency-Key once. */
 function changesOfSent(sent: readonly SentRequest[]): readonly Change[] {
   const distinct = new Map(
@@ -120,13 +147,16 @@ export function formatOutcome({ results, changes }: RunOutcome, mapLeaf: MapLeaf
 }
 
 /** Masked ids are numbered, so that one id used twice still differs from two ids. */
-export function maskOutcome(outcome: RunOutcome, perturbed: RunOutcome, isOrdered: boolean): OutcomeText {
-  const stable = new Set<string>();
-  formatOutcome(perturbed, collectInto(stable));
+export function maskOutcome(outcome: RunOutcome, repetitions: readonly RunOutcome[], isOrdered: boolean): OutcomeText {
+  const leavesByRepetition = repetitions.map((repetition) => {
+    const leaves = new Set<string>();
+    formatOutcome(repetition, collectInto(leaves));
+    return leaves;
+  });
   const initial = new Set<string>();
   formatValue(outcome.initialValues(), collectInto(initial));
   const masks = new Map([...initial].map((text, i) => [text, `<initial ${i}>`]));
-  const isVolatile = (text: string): boolean => !stable.has(text);
+  const isVolatile = (text: string): boolean => leavesByRepetition.some((leaves) => !leaves.has(text));
   const anonymous: MapLeaf = (text) => (isVolatile(text) ? (masks.get(text) ?? "<varies>") : text);
   const arranged = <T extends object>(part: T): T =>
     isOrdered || !("value" in part) ? part : { ...part, value: withoutOrder(part.value, anonymous) };
@@ -137,6 +167,47 @@ export function maskOutcome(outcome: RunOutcome, perturbed: RunOutcome, isOrdere
     }
     return anonymous(text);
   });
+}
+
+/**
+ * The outcome as small facts, each with how often it holds: that a result's `status` is 200, or that a record's string has the word "ada".
+ * A value that varies then affects only its own facts, also inside a string.
+ */
+export function factsOf({ results, changes }: RunOutcome): ReadonlyMap<string, number> {
+  const counts = new Map<string, number>();
+  const add = (fact: string): void => {
+    counts.set(fact, (counts.get(fact) ?? 0) + 1);
+  };
+  const visit = (path: string, value: unknown, parents: readonly unknown[] = []): void => {
+    const isObject = typeof value === "object" && value !== null && !parents.includes(value);
+    const text =
+      value instanceof Uint8Array ? new TextDecoder().decode(value) : value instanceof Words ? value.text : value;
+    if (typeof text === "string") {
+      add(`${path} length ${text.length}`);
+      for (const word of new Words(text.replace(VERSIONSTAMP, "")).split()) {
+        add(`${path} ${word.text}`);
+      }
+    } else if (isObject && (Symbol.iterator in value || Object.getPrototypeOf(value) === Object.prototype)) {
+      const isList = Symbol.iterator in value;
+      for (const [name, part] of Object.entries(isList ? [...(value as Iterable<unknown>)] : value)) {
+        add(`${path} part`);
+        visit(isList ? path : `${path}.${name}`, part, [...parents, value]);
+      }
+    } else {
+      add(`${path} ${formatValue(value)}`);
+    }
+  };
+  for (const [i, { verb, value }] of results.entries()) {
+    visit(`${i} ${verb}`, value);
+  }
+  for (const change of changes) {
+    // A key may hold an id, so its first part also stands for it.
+    const keys = "key" in change ? [change.key, Object(change.key)[0]] : [""];
+    for (const key of keys) {
+      visit(`${change.kind} ${formatValue(key)}`, "value" in change ? [change.value] : null);
+    }
+  }
+  return counts;
 }
 
 /** Whether a text of maskOutcome() hides a value that the run wrote. */
@@ -170,6 +241,8 @@ function formatChange(change: Change, leaf: MapLeaf): string {
   switch (change.kind) {
     case "set":
       return `${formatValue(change.key, leaf)} = ${formatValue(change.value, leaf)}`;
+    case "replaced":
+      return `${formatValue(change.key, leaf)} = ${formatValue(change.value, leaf)} until a timer changed it`;
     case "deleted":
       return `${formatValue(change.key, leaf)} deleted`;
     case "enqueued":

@@ -14,13 +14,16 @@ import { exactText, keyOf, programOf, SerialOutcomes, type Subject } from "./ser
 export type PinnedComparison =
   /** A serial order gives exactly this outcome. */
   | { readonly kind: "serial" }
-  | ({ readonly kind: "different"; readonly text: OutcomeText } & Omit<References, "runs">)
+  | ({ readonly kind: "different"; readonly text: OutcomeText; readonly repetition: Repetition } & Omit<
+      References,
+      "runs"
+    >)
   /** A serial order gives it, apart from values that could not be pinned. They are masked in the text, if they are known. */
-  | { readonly kind: "similar"; readonly text?: OutcomeText }
+  | { readonly kind: "similar"; readonly text?: OutcomeText; readonly repetition: Repetition }
   /** The actions do something else with pinned values, such as waiting for the clock. */
   | { readonly kind: "not-repeatable" };
 
-interface Repetition {
+export interface Repetition {
   readonly run: ActionsRun;
   readonly serial: SerialOutcomes;
 }
@@ -50,12 +53,12 @@ export class PinnedOutcomes {
     if (serial.hasExactly(run)) {
       // Equal times and UUIDs merge the entries of a map that has them as keys, which could hide a lost entry.
       const hasSerialSize = distinct?.serial.runs.map(sizeOf).includes(sizeOf(distinct.run));
-      return { kind: hasSerialSize ? "serial" : "similar" };
+      return hasSerialSize ? { kind: "serial" } : { kind: "similar", repetition: equal };
     }
     const [text, texts] = [await serial.mask(run, "concurrent"), await serial.masked()];
     return texts.map(keyOf).includes(keyOf(text))
-      ? { kind: "similar", text }
-      : { kind: "different", text, serial: texts, alone: () => this.#findAlone(serial) };
+      ? { kind: "similar", text, repetition: equal }
+      : { kind: "different", text, repetition: equal, serial: texts, alone: () => this.#findAlone(serial) };
   }
 
   /** Undefined if the repetition cannot stand for the original. */

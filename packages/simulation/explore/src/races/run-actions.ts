@@ -7,7 +7,7 @@ import type { Run, RunOptions } from "../run/run.ts";
 import type { Execute } from "../run/runner.ts";
 import type { Mode } from "../run/scheduler.ts";
 import type { Chooser, Trace } from "../run/trace.ts";
-import { type ActionResult, outcomeOf, type RunOutcome, responseValue } from "./outcome.ts";
+import { type ActionResult, outcomeOf, type RunOutcome, responseValue, withReplacedValues } from "./outcome.ts";
 
 export interface RaceAction {
   readonly name: string;
@@ -73,7 +73,7 @@ export function createRunActions(execute: Execute, { setup, onRun, ...shared }: 
       await finished;
       outcome = outcomeOf(results, log, run, { prefixIndex, setupIndex });
     };
-    const trace = await execute(body, { ...shared, ...options, faults: [] });
+    const trace = await execute(body, { ...shared, ...options, faults: [], hasLateWork: true });
     if (actors === undefined) {
       const cause = trace.failure?.kind === "error" ? trace.failure.error : undefined;
       throw new KvorumError("invalid_argument", `setup failed: ${trace.failure && describeFailure(trace.failure)}`, {
@@ -82,6 +82,7 @@ export function createRunActions(execute: Execute, { setup, onRun, ...shared }: 
       });
     }
     const firstActionStep = trace.steps.findIndex(({ task }) => actors?.includes(task.actor));
+    outcome &&= withReplacedValues(outcome, trace.steps.slice(firstActionStep), snapshots);
     return { ...trace, outcome, actors, firstActionStep, snapshots };
   };
 }

@@ -1,23 +1,33 @@
 // Decides whether a serial order explains a concurrent run.
 //
 // Equal outcomes pass. Outcomes that are equal only with ids and timestamps masked do not: they are compared again with those values
-// pinned. Where that is impossible, the calls decide, or the run is inconclusive.
+// pinned. Where that is impossible, the calls decide, or the run is inconclusive. A difference is reported only if it is repeatable,
+// and the order of KV calls can be its cause.
 import { LOST_SIZE_FRACTION } from "../limits.ts";
 import { covers, keyId } from "../model/footprint.ts";
 import { diagnose, isOverwrite, mutationsOf, uncheckedReads } from "../report/diagnose.ts";
 import { formatKey } from "../report/format-trace.ts";
 import { collectionOf, withHiddenValues } from "../report/format-value.ts";
-import { type Classification, classifyRun, hasDeviation, isLineOf, type References } from "./classify-run.ts";
+import { scheduleOf } from "../run/trace.ts";
+import { hasParallelConflict, isSerializable } from "./call-order.ts";
+import { type Classification, classifyRun, HARM, hasDeviation, isLineOf, type References } from "./classify-run.ts";
 import { hasMask, type OutcomeText } from "./outcome.ts";
-import { type PinnedComparison, PinnedOutcomes } from "./pinned-outcomes.ts";
+import { type PinnedComparison, PinnedOutcomes, type Repetition } from "./pinned-outcomes.ts";
 import { withoutQueuedRetries } from "./queued-retries.ts";
 import type { ActionsRun } from "./run-actions.ts";
+import { type SampledComparison, SampledOutcomes } from "./sampled-outcomes.ts";
 import { exactText, keyOf, SerialOutcomes, type Subject } from "./serial-outcomes.ts";
 
 export interface Violation extends Classification {
   /** Identifies the outcome. */
   readonly key: string;
 }
+
+/** Describes a run whose schedule is known to be wrong. */
+type Describe = (run: ActionsRun) => Promise<Violation>;
+
+const CAUSED_BY_MEMORY =
+  "the outcome differs from every serial order, although the KV calls are in such an order. The two may share state in memory";
 
 export class RunChecker {
   /** The runs to check must come from this subject. */
@@ -28,6 +38,11 @@ export class RunChecker {
   readonly #pinned: PinnedOutcomes;
   /** The unmasked outcomes that a repetition has shown to be correct. */
   readonly #correct = new Set<string>();
+  /** By the order of their calls. Memory may change the outcome of a repetition, which must not change the verdict. */
+  readonly #wrong = new Map<string, Describe>();
+  /** The masked outcomes that memory has caused. */
+  readonly #causedByMemory = new Set<string>();
+  readonly #sampled = new Map<SerialOutcomes, SampledOutcomes>();
   #alone: (readonly OutcomeText[])[] | undefined;
 
   /** @throws KvorumError invalid_argument — the actions do not finish */
@@ -50,48 +65,114 @@ export class RunChecker {
   }
 
   async findViolation(run: ActionsRun): Promise<Violation | undefined> {
+    const order = run.steps
+      .map(({ task, outcome, deviations }) => [task.id, outcome?.kind, JSON.stringify(deviations)])
+      .join();
+    const id = `${scheduleOf(run)} ${order} ${run.failure?.kind}`;
+    const describe = this.#wrong.get(id) ?? (await this.#check(run));
+    if (describe !== undefined) {
+      this.#wrong.set(id, describe);
+    }
+    return await describe?.(run);
+  }
+
+  async #check(run: ActionsRun): Promise<Describe | undefined> {
     const { serial } = this;
     const exact = keyOf(exactText(run));
     if (serial.hasExactly(run) || this.#correct.has(exact)) {
       return undefined;
     }
-    const references = { serial: await serial.masked(), runs: serial.runs, alone: () => this.#findAlone() };
+    const references = { serial: await serial.masked(), alone: () => this.#findAlone() };
     const masked = await serial.mask(run, "concurrent");
+    if (run.failure !== null) {
+      return this.#describer(masked, references);
+    }
     const isEqualMasked = references.serial.map(keyOf).includes(keyOf(masked));
     const mayHaveRedrawn = hasRetry(run);
-    const needsPinning = run.failure === null && (isEqualMasked || mayHaveRedrawn || hasDeviation(run));
+    const needsPinning = isEqualMasked || mayHaveRedrawn || hasDeviation(run) || (await serial.isUncontrolled());
     const pinned: PinnedComparison | undefined = needsPinning ? await this.#pinned.compare(run) : undefined;
     if (pinned?.kind === "different") {
-      return { ...(await classifyRun(run, pinned.text, { ...pinned, runs: serial.runs })), key: keyOf(pinned.text) };
+      return await this.#confirm(run, pinned.repetition, pinned);
     }
     if (pinned?.kind === "serial" && (isEqualMasked || mayHaveRedrawn)) {
       this.#correct.add(exact);
       return undefined;
     }
-    const similar = pinned?.kind === "similar" ? pinned.text : undefined;
-    if (isEqualMasked || (mayHaveRedrawn && similar !== undefined)) {
-      return this.#decideByCalls(run, similar ?? masked);
+    const similar = pinned?.kind === "similar" ? pinned : undefined;
+    if (isEqualMasked || (mayHaveRedrawn && similar?.text !== undefined)) {
+      return await this.#decideByCalls(run, similar?.text ?? masked, similar?.repetition ?? { run, serial });
     }
-    return { ...(await classifyRun(run, masked, references)), key: keyOf(masked) };
+    return await this.#confirm(run, { run, serial }, { text: masked, ...references });
   }
 
-  /** For a run that differs from a serial order only in masked values. */
-  #decideByCalls(run: ActionsRun, masked: OutcomeText): Violation | undefined {
+  /** For a run that differed from every serial order in one comparison. */
+  async #confirm(
+    run: ActionsRun,
+    repetition: Repetition,
+    first: { readonly text: OutcomeText } & Omit<References, "runs">,
+  ): Promise<Describe | undefined> {
+    const sampled = await this.#sample(repetition);
+    if (sampled.kind === "similar") {
+      return await this.#decideByCalls(run, sampled.text, undefined);
+    }
+    const difference = sampled.kind === "different" ? sampled : first;
+    if (hasSerialCalls(run) || this.#causedByMemory.has(keyOf(difference.text))) {
+      this.#causedByMemory.add(keyOf(difference.text));
+      this.inconclusiveReason ??= CAUSED_BY_MEMORY;
+      return undefined;
+    }
+    return this.#describer(difference.text, difference);
+  }
+
+  /**
+   * For a run that differs from a serial order only in masked values.
+   * @param repetition absent if samples have already shown no difference
+   */
+  async #decideByCalls(
+    run: ActionsRun,
+    masked: OutcomeText,
+    repetition: Repetition | undefined,
+  ): Promise<Describe | undefined> {
     const { runs } = this.serial;
     const isHidden = (key: Uint8Array): boolean =>
       hasMask(masked.data.find(isLineOf(key)) ?? valuesOfCollection(masked, key));
     const hidden = keysAtRisk(run, runs).filter(isHidden);
+    const [key] = hidden;
+    if (key === undefined) {
+      return undefined;
+    }
     const hasShrunk = (key: Uint8Array): boolean =>
       runs.every((other) => (sizesOf(run, key).at(-1) ?? 0) <= LOST_SIZE_FRACTION * (sizesOf(other, key).at(-1) ?? 0));
     if (hidden.some(hasShrunk)) {
-      return { kind: "race", diagnoses: [diagnose(run.steps)], isConfirmed: false, key: keyOf(masked) };
+      return async ({ steps }) => ({
+        kind: "race",
+        diagnoses: [diagnose(steps)],
+        isConfirmed: false,
+        harm: HARM.data,
+        key: keyOf(masked),
+      });
     }
-    const [key] = hidden;
-    if (key !== undefined) {
-      const name = withHiddenValues(this.subject.hide, () => formatKey(key));
-      this.inconclusiveReason ??= `${name} is written without a check of what was read, and its value cannot be compared because it differs in every run. Commit with atomic().check(entry)`;
+    // A mask hides a whole string, and samples only its words that vary.
+    const sampled = repetition && (await this.#sample(repetition));
+    if (sampled?.kind === "different") {
+      return this.#describer(sampled.text, sampled);
     }
+    const name = withHiddenValues(this.subject.hide, () => formatKey(key));
+    this.inconclusiveReason ??= `${name} is written without a check of what was read, and its value cannot be compared because it differs in every run. Commit with atomic().check(entry)`;
     return undefined;
+  }
+
+  async #sample({ run, serial }: Repetition): Promise<SampledComparison> {
+    const sampled = this.#sampled.get(serial) ?? new SampledOutcomes(serial);
+    this.#sampled.set(serial, sampled);
+    return await sampled.compare(run);
+  }
+
+  #describer(text: OutcomeText, { serial, alone }: Omit<References, "runs">): Describe {
+    return async (run) => ({
+      ...(await classifyRun(run, text, { serial, alone, runs: this.serial.runs })),
+      key: keyOf(text),
+    });
   }
 
   async #findAlone(): ReturnType<References["alone"]> {
@@ -104,6 +185,13 @@ export class RunChecker {
     }
     return this.#alone;
   }
+}
+
+/** Whether KV answered every call as in some serial order. While an actor sleeps, the time may be what changes an outcome. */
+function hasSerialCalls(run: ActionsRun): boolean {
+  const steps = run.steps.slice(run.firstActionStep);
+  const hasSlept = steps.some(({ task }) => task.action.kind === "time" && !task.isLate);
+  return !hasDeviation(run) && !hasSlept && !hasParallelConflict(run.steps) && isSerializable(steps);
 }
 
 function hasRetry({ steps }: ActionsRun): boolean {

@@ -1,11 +1,14 @@
 // The outcomes that are known to be correct: those of running one action or queue handler at a time, in every order.
+// An action includes the work after its response. Another action may run before its timers fire, unless that loses an update.
 import { UNCONTROLLED_REPEATS } from "../limits.ts";
 import { describeFailure, invalid } from "../options.ts";
+import { uncheckedReads } from "../report/diagnose.ts";
 import { formatRows, rowsOf } from "../report/format-trace.ts";
 import { withHiddenValues } from "../report/format-value.ts";
 import type { Mode } from "../run/scheduler.ts";
-import { follow, scheduleOf } from "../run/trace.ts";
+import { follow, type Step, scheduleOf } from "../run/trace.ts";
 import { type Program, type SearchOptions, search } from "../search/search.ts";
+import { isSerializable } from "./call-order.ts";
 import { formatOutcome, maskOutcome, type OutcomeText } from "./outcome.ts";
 import type { ActionsRun, RaceAction, RunActions } from "./run-actions.ts";
 
@@ -18,7 +21,7 @@ export interface Subject {
 }
 
 export class SerialOutcomes {
-  readonly #subject: Subject;
+  readonly subject: Subject;
   /** One serial run for each distinct outcome, keyed by its unmasked text. */
   readonly #runs = new Map<string, ActionsRun>();
   #masked: readonly OutcomeText[] | undefined;
@@ -33,7 +36,7 @@ export class SerialOutcomes {
   }
 
   private constructor(subject: Subject, isUncontrolled: boolean | undefined) {
-    this.#subject = subject;
+    this.subject = subject;
     this.#isUncontrolled = isUncontrolled;
   }
 
@@ -52,7 +55,7 @@ export class SerialOutcomes {
   async isUncontrolled(): Promise<boolean> {
     const [first] = this.runs;
     if (this.#isUncontrolled === undefined && first !== undefined) {
-      const repeated = await programOf(this.#subject, "serial")(() => follow(scheduleOf(first)), false);
+      const repeated = await programOf(this.subject, "serial")(() => follow(scheduleOf(first)), false);
       this.#isUncontrolled = !this.hasExactly(repeated);
     }
     return this.#isUncontrolled === true;
@@ -63,7 +66,7 @@ export class SerialOutcomes {
     if (this.#masked === undefined) {
       // One sample of each order may miss outcomes that depend on the values.
       for (let i = 0; (await this.isUncontrolled()) && i < UNCONTROLLED_REPEATS; i++) {
-        if (!this.#subject.options.isBudgetSpent?.()) {
+        if (!this.subject.options.isBudgetSpent?.()) {
           await this.#search();
         }
       }
@@ -78,29 +81,44 @@ export class SerialOutcomes {
 
   /** Repeats the run with another clock and other random values. */
   async mask(run: ActionsRun, mode: Mode): Promise<OutcomeText> {
-    const { runActions, actions } = this.#subject;
+    const { runActions, actions } = this.subject;
     const isOrdered = !(await this.isUncontrolled());
     const createChooser = (): ReturnType<typeof follow> => follow(scheduleOf(run));
     const perturbed = run.outcome && (await runActions(actions, { mode, createChooser, isPerturbed: true })).outcome;
-    return run.outcome && perturbed ? maskOutcome(run.outcome, perturbed, isOrdered) : exactText(run);
+    return run.outcome && perturbed ? maskOutcome(run.outcome, [perturbed], isOrdered) : exactText(run);
   }
 
   /** Never cut short by the time budget: a missing order would make a correct outcome a finding. */
   async #search(): Promise<void> {
-    const { actions, options, hide } = this.#subject;
-    await search(programOf(this.#subject, "serial"), options, (run) => {
+    const { actions, options, hide } = this.subject;
+    await search(programOf(this.subject, "serial"), options, (run) => {
       const { failure, steps } = run;
       if (failure !== null) {
         const table = withHiddenValues(hide, () => formatRows(rowsOf(steps)));
         const names = [...new Set(actions.map(({ name }) => name))].join(", then ");
         throw invalid(`${names} cannot finish even without concurrency: ${describeFailure(failure)}\n\n${table}`);
       }
-      if (!this.hasExactly(run)) {
+      if (!this.hasExactly(run) && !hasOutdatedLateWork(run)) {
         this.#runs.set(keyOf(exactText(run)), run);
       }
       return false;
     });
   }
+}
+
+/** Whether work was interrupted by a timer after a response, and then committed by a read that another actor had outdated. */
+function hasOutdatedLateWork(run: ActionsRun): boolean {
+  const steps = run.steps.slice(run.firstActionStep);
+  if (!steps.some(({ task }) => task.deferral !== undefined && task.action.kind === "call") || isSerializable(steps)) {
+    return false;
+  }
+  // The actor may also be a request that was sleeping when another one's timer fired.
+  const hasPaused = (step: Step | undefined): boolean =>
+    step !== undefined && (step.task.action.kind === "time" || hasPaused(step.previous));
+  return (
+    steps.some((step) => step.outcome?.kind === "check_failed" && hasPaused(step)) ||
+    uncheckedReads(run.steps).length > 0
+  );
 }
 
 export function programOf(

@@ -37,9 +37,10 @@ interface Effects {
 type Effect = Pick<FailedCallResult, "result" | "details">;
 type Change = RunOutcome["changes"][number];
 
-/** A word that suggests an error. The match includes a null value, so that `error: null` differs from an error. "injected" is in the message of the injected fault. */
-const ERROR_WORD =
-  /(?:err|fail|false|wrong|unable|unavailable|again|retry|sorry|not\b|n't|injected|\b[45]\d\d\b)\w*(?:: null)?/gi;
+/** A word, or a number with its sign. */
+const WORD = /-?\d+(?:\.\d+)?|\p{L}+/gu;
+/** A number in a record's line, with the name of its field if it has one. */
+const FIELD_NUMBER = /((?:\w+|"[^"]*"): )?(-?\d+(?:\.\d+)?)/g;
 
 const READ_FAULTS: readonly FailedCall["fault"][] = ["lost-request", "partition"];
 const COMMIT_FAULTS: readonly FailedCall["fault"][] = [...READ_FAULTS, "lost-response", "resend"];
@@ -239,7 +240,11 @@ class Comparison {
     const repeated = without(retried.data, this.#once.data)
       .filter((line) => this.#twice.data.includes(line))
       .map(keyOfLine);
-    const isMissing = without(this.#once.data, retried.data).some((line) => !repeated.includes(keyOfLine(line)));
+    const isAdvanced = (line: string): boolean =>
+      retried.data.some((other) => hasOnlyHigherCounters(other, line, this.#once, this.#twice));
+    const isMissing = without(this.#once.data, retried.data).some(
+      (line) => !repeated.includes(keyOfLine(line)) && !isAdvanced(line),
+    );
     return isMissing ? this.#effect("retry-cannot-finish", retried, true) : this.#findLeftOver(retried, true);
   }
 
@@ -279,7 +284,7 @@ function maskedEffectsOf(runs: readonly [ActionsRun, ActionsRun], isOrdered: boo
       }
       return { ...outcome, results: [], changes: [], ...part(outcome, steps) };
     };
-    const { results, data } = maskOutcome(only(run), only(perturbed), isOrdered);
+    const { results, data } = maskOutcome(only(run), [only(perturbed)], isOrdered);
     return [...results, ...data].map((line) => anonymous(line) ?? "").sort();
   };
   const ofKind = (kind: Change["kind"], map: (value: unknown) => unknown) =>
@@ -300,10 +305,40 @@ function withoutCookies({ verb, value }: ActionResult): ActionResult {
   return { verb, value: verb === "returned" ? { ...Object(value), sets: undefined } : value };
 }
 
-/** For a response that differs from the usual one. GraphQL servers and forms report errors with status 200. */
+/**
+ * For a response that differs from the usual one. GraphQL servers and forms report errors with status 200, and in any language. Such a
+ * response says something that the usual one does not, so only one that just leaves something out counts as a success.
+ */
 function isSuccess({ status, response }: Effects, usual: Effects): boolean {
-  const errorWordsOf = (text: string): readonly string[] => text.match(ERROR_WORD) ?? [];
-  return (status ?? 500) < 300 && without(errorWordsOf(response), errorWordsOf(usual.response)).length === 0;
+  const wordsOf = (text: string): readonly string[] => text.match(WORD) ?? [];
+  return (status ?? 500) < 300 && without(wordsOf(response), wordsOf(usual.response)).length === 0;
+}
+
+/** Whether a record is the usual one, apart from higher numbers in fields that the request raises itself, such as a revision. */
+function hasOnlyHigherCounters(line: string, usual: string, once: Effects, twice: Effects): boolean {
+  const key = keyOfLine(usual);
+  const numbersOf = (text: string): readonly (readonly [field: string, value: number])[] =>
+    [...text.slice(key.length).matchAll(FIELD_NUMBER)].map(([, field = "", value]) => [field, Number(value)]);
+  const valuesIn = (lines: readonly string[], field: string): readonly number[] =>
+    lines
+      .filter((it) => keyOfLine(it) === key)
+      .flatMap((it) => numbersOf(it).flatMap(([name, value]) => (name === field ? value : [])));
+  const isRaised = (field: string): boolean => {
+    const final = valuesIn([usual], field);
+    return (
+      valuesIn(once.stored, field).some((it) => it < Math.min(...final)) ||
+      valuesIn(twice.data, field).some((it) => it > Math.max(...final))
+    );
+  };
+  const numbers = numbersOf(line);
+  return (
+    keyOfLine(line) === key &&
+    line.replace(FIELD_NUMBER, "$1") === usual.replace(FIELD_NUMBER, "$1") &&
+    numbersOf(usual).every(([field, value], i) => {
+      const actual = numbers[i]?.[1] ?? Number.NaN;
+      return actual === value || (actual > value && isRaised(field));
+    })
+  );
 }
 
 function lacksRecord(failed: Effects, usual: Effects): boolean {

@@ -264,7 +264,7 @@ async function effectOf(
   ] as const;
   const textsOf = (part: (outcome: RunOutcome) => Partial<RunOutcome>): readonly string[] => {
     const only = (outcome: RunOutcome): RunOutcome => ({ ...outcome, results: [], changes: [], ...part(outcome) });
-    return sides.map(([own, perturbed]) => anonymous(keyOf(maskOutcome(only(own), only(perturbed), true))) ?? "");
+    return sides.map(([own, perturbed]) => anonymous(keyOf(maskOutcome(only(own), [only(perturbed)], true))) ?? "");
   };
   const differsIn = (part: Parameters<typeof textsOf>[0]): boolean => new Set(textsOf(part)).size > 1;
   if (differsIn(({ changes }) => ({ changes: changes.filter(({ kind }) => kind === "unhandled") }))) {

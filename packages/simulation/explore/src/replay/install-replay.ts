@@ -47,6 +47,9 @@ class Replay {
         this.#start();
         this.#listening.resolve();
       },
+      onResponded: ({ actor }) => {
+        actor.hasResponded = true;
+      },
       onSent: (request) =>
         currentContext()?.run.sent.push(this.#comparesContent ? request : { ...request, query: {}, text: "" }),
       isInQueueHandler: () => currentContext()?.actor.role === "handler",

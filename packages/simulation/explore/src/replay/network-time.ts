@@ -3,7 +3,9 @@ import type { Recording } from "@kvorum/hook/recording";
 import type { RouteRoundTrips } from "../races/race-report.ts";
 import { isToPrimary, type Step, siteOf } from "../run/trace.ts";
 
-export function roundTripsOf(steps: readonly Step[], actor: string): Omit<RouteRoundTrips, "route"> {
+export function roundTripsOf(allSteps: readonly Step[], actor: string): Omit<RouteRoundTrips, "route"> {
+  const deferredAt = allSteps.findIndex(({ task }) => task.deferral !== undefined && task.actor === actor);
+  const steps = deferredAt < 0 ? allSteps : allSteps.slice(0, deferredAt);
   return {
     roundTrips: networkMs(steps, actor, { primaryMs: 1, nearestMs: 0 }, []),
     sites: steps.filter((step) => step.task.actor === actor && isToPrimary(step)).map(siteOf),

@@ -1,19 +1,28 @@
 // Makes recorded requests the actions of a search, and finds out on which data they replay as recorded.
 import { Buffer } from "node:buffer";
-import { KvorumError, mustExist } from "@kvorum/base";
+import { bytesToHex, KvorumError, mustExist } from "@kvorum/base";
 import type { Recording, SavedRequest } from "@kvorum/hook/recording";
 import type { ReplayHost, ReplayTarget } from "@kvorum/hook/replay";
 import { realTime } from "@kvorum/runtime";
-import { LOAD_TIMEOUT_MS, REPLAY_STUCK_AFTER_MS_MIN, REPLAY_STUCK_FACTOR } from "../limits.ts";
+import {
+  FIRST_LATE_WAIT_MS,
+  LATE_WAIT_MS_MIN,
+  LOAD_TIMEOUT_MS,
+  REPLAY_STUCK_AFTER_MS_MIN,
+  REPLAY_STUCK_FACTOR,
+} from "../limits.ts";
+import { covers } from "../model/footprint.ts";
 import type { Snapshot } from "../model/log.ts";
 import { createWaits, describeFailure } from "../options.ts";
 import { responseValue } from "../races/outcome.ts";
 import { OUT_OF_TIME } from "../races/race-report.ts";
 import { type ActionsRun, createRunActions, type RaceAction, type RunActions } from "../races/run-actions.ts";
 import { Words } from "../report/format-value.ts";
+import type { RealWaits } from "../run/event-loop.ts";
 import { type Context, context } from "../run/run.ts";
 import type { Execute } from "../run/runner.ts";
-import { follow, locatedCommitsOf } from "../run/trace.ts";
+import { attemptedMutationsOf, follow, hasEnqueued, locatedCommitsOf, type Step, siteOf } from "../run/trace.ts";
+import { withTimersFlushed } from "../run/warm-up-timers.ts";
 import { type Behavior, behaviorOf, findDifference, statusOf } from "./behavior.ts";
 import { roundTripsOf } from "./network-time.ts";
 import { RecordedStates } from "./recorded-states.ts";
@@ -31,6 +40,8 @@ export interface ReplayerParts {
   readonly onRun: (names: readonly string[]) => void;
 }
 
+type Accesses = Pick<SavedRequest, "reads" | "writes" | "hasEnqueued">;
+
 /** What a request did when it was first replayed alone. */
 export type Replayed =
   | {
@@ -42,6 +53,12 @@ export type Replayed =
       readonly hasWritten: boolean;
       readonly durationMs: number;
       readonly hasUndeliveredMessage: boolean;
+      /** Of its calls after the response. The recording lacks them if the application was stopped first. */
+      readonly late: Accesses;
+      /** How long a run waits for its real work after the response. Absent: it does none before a call. */
+      readonly lateWaitMs?: number | undefined;
+      /** The line that sets a key which the request had read in the recording, and does not read now. */
+      readonly cachedUpdateSite?: string | undefined;
     }
   | {
       readonly kind: "failed";
@@ -56,6 +73,8 @@ export class RequestReplayer {
   readonly states: RecordedStates;
   readonly secrets: Secrets;
   readonly #parts: ReplayerParts;
+  /** What verify() has learned. Finding the end of a request's real work takes a timeout. */
+  readonly #waitsAlone = new Map<SavedRequest, RealWaits>();
   readonly #warm = new Map<ReplayTarget, Set<SavedRequest>>();
 
   constructor(parts: ReplayerParts) {
@@ -103,7 +122,7 @@ export class RequestReplayer {
       this.#parts.resumable.isFresh = false;
       this.#parts.onRun([this.nameOf(request)]);
       const send = () => this.#parts.host.send(server, this.states.translate(request), "first", undefined);
-      await this.serve(request, send, LOAD_TIMEOUT_MS);
+      await this.serve(request, () => withTimersFlushed(send), LOAD_TIMEOUT_MS);
     }
   }
 
@@ -147,7 +166,11 @@ export class RequestReplayer {
     for (const request of new Set(requests)) {
       const first = this.firstReplayOf(request);
       if (first.kind === "replayed") {
-        const runActions = this.runnerOn(this.states.before(request), requests, first.durationMs);
+        const waits = this.#waitsAlone.get(request) ?? this.#waitsOf([request], first.durationMs);
+        if (waits.lateWaitMs !== undefined) {
+          this.#waitsAlone.set(request, waits);
+        }
+        const runActions = this.#runnerWith(this.states.before(request), requests, waits);
         const run = await runActions([this.actionOf(request, 0)], { mode: "serial", createChooser: () => follow([]) });
         this.assertSame(request, first.behavior, behaviorOf(run, 0));
       }
@@ -181,16 +204,26 @@ export class RequestReplayer {
 
   /**
    * Its runs throw KvorumError invalid_argument if an outside effect was refused.
-   * @param aloneMs how long the requests took alone, if that is known
+   * @param aloneMs how long the requests took alone
    */
-  runnerOn(prefix: readonly Snapshot[], requests: readonly SavedRequest[], aloneMs?: number): RunActions {
-    const stuckAfterMs =
-      aloneMs === undefined
-        ? LOAD_TIMEOUT_MS / 3
-        : Math.ceil(REPLAY_STUCK_AFTER_MS_MIN + REPLAY_STUCK_FACTOR * aloneMs);
+  runnerOn(prefix: readonly Snapshot[], requests: readonly SavedRequest[], aloneMs: number): RunActions {
+    return this.#runnerWith(prefix, requests, this.#waitsOf(requests, aloneMs));
+  }
+
+  #waitsOf(requests: readonly SavedRequest[], aloneMs: number): RealWaits {
+    const stuckAfterMs = Math.ceil(REPLAY_STUCK_AFTER_MS_MIN + REPLAY_STUCK_FACTOR * aloneMs);
+    const lateWaitsMs = requests.flatMap((request) => {
+      const first = this.firstReplayOf(request);
+      return (first.kind === "replayed" ? first.lateWaitMs : undefined) ?? [];
+    });
+    const lateWaitMs = lateWaitsMs.length === 0 ? undefined : Math.max(...lateWaitsMs);
+    return { ...createWaits({ stuckAfterMs }), lateWaitMs };
+  }
+
+  #runnerWith(prefix: readonly Snapshot[], requests: readonly SavedRequest[], waits: RealWaits): RunActions {
     const { execute, takeRefusals, onRun } = this.#parts;
     const names = requests.map((request) => this.nameOf(request));
-    const options = { prefix, waits: createWaits({ stuckAfterMs }), isReplay: true };
+    const options = { prefix, waits, isReplay: true };
     const runActions = createRunActions(execute, { ...options, onRun: () => onRun(names) });
     return async (...parameters) => {
       for (const request of requests) {
@@ -232,10 +265,26 @@ export class RequestReplayer {
   async #replayAlone(request: SavedRequest, state: SavedRequest, server: ReplayTarget): Promise<Replayed> {
     await this.warmUp(request, server);
     const startedAtMs = realTime.nowMs();
-    const runActions = this.runnerOn(this.states.before(state), [request]);
+    const runWith = async (waits: RealWaits): Promise<ActionsRun> =>
+      await this.#runnerWith(
+        this.states.before(state),
+        [request],
+        waits,
+      )([this.actionOf(request, 0, server)], {
+        mode: "serial",
+        createChooser: () => follow([]),
+      });
+    let waits = createWaits({ stuckAfterMs: LOAD_TIMEOUT_MS / 3 });
     let run: ActionsRun;
+    let durationMs: number;
     try {
-      run = await runActions([this.actionOf(request, 0, server)], { mode: "serial", createChooser: () => follow([]) });
+      run = await runWith(waits);
+      durationMs = realTime.nowMs() - startedAtMs;
+      const mayLackCalls = behaviorOf(run, 0).calls.length < request.calls || waits.longestLateWorkMs !== undefined;
+      if (request.lateCalls > 0 && mayLackCalls) {
+        waits = { ...createWaits(waits), lateWaitMs: FIRST_LATE_WAIT_MS };
+        run = await runWith(waits);
+      }
     } catch (error) {
       return { kind: "failed", reason: this.secrets.hideIn(KvorumError.from(error).message), status: null };
     }
@@ -245,14 +294,19 @@ export class RequestReplayer {
     }
     const messages = run.outcome?.changes.filter(({ kind }) => kind === "enqueued") ?? [];
     const deliveries = run.steps.filter(({ task: { action } }) => action.kind === "start" && action.message);
+    const own = run.steps.filter(({ task }) => task.actor === run.actors[0]);
+    const lateWorkMs = waits.lateWaitMs === undefined ? undefined : waits.longestLateWorkMs;
     return {
       kind: "replayed",
       server: this.#parts.host.targetsOf(request).indexOf(server),
       behavior: behaviorOf(run, 0),
       cost: roundTripsOf(run.steps, run.actors[0] ?? ""),
       hasWritten: locatedCommitsOf(run.steps).length > 0,
-      durationMs: realTime.nowMs() - startedAtMs,
+      durationMs,
       hasUndeliveredMessage: deliveries.length < messages.length,
+      late: accessesOf(own.filter(({ task }) => task.isLate)),
+      lateWaitMs: lateWorkMs === undefined ? undefined : Math.ceil(LATE_WAIT_MS_MIN + REPLAY_STUCK_FACTOR * lateWorkMs),
+      cachedUpdateSite: findCachedUpdate(request, own),
     };
   }
 
@@ -270,6 +324,30 @@ export class RequestReplayer {
     const hasCalled = steps.some(({ task }) => task.action.kind === "call" && task.actor !== "module");
     return hasCalled ? undefined : "it made no KV call in the replay, perhaps because of a cache in memory";
   }
+}
+
+/** With keys as in a recording. */
+function accessesOf(steps: readonly Step[]): Accesses {
+  const savedIdOf = (id: string): string =>
+    id.replace(/(?<=\0).*/s, (key) => bytesToHex(Uint8Array.from(key, (character) => character.charCodeAt(0))));
+  return {
+    reads: steps.flatMap(({ task }) =>
+      task.footprint.reads.map(([start, end]) => [savedIdOf(start), savedIdOf(end)] as const),
+    ),
+    writes: steps.flatMap(({ task }) => task.footprint.writes.map(savedIdOf)),
+    hasEnqueued: steps.some(hasEnqueued),
+  };
+}
+
+/** A cache in memory then provides the old value, and no order of KV calls can show that an update is lost. */
+function findCachedUpdate(recorded: SavedRequest, steps: readonly Step[]): string | undefined {
+  const { reads } = accessesOf(steps);
+  const isCached = (key: string): boolean =>
+    recorded.reads.some(([start, end]) => start === key && end === `${key}00`) && !covers(reads, key);
+  const step = steps.find((it) =>
+    accessesOf([it]).writes.some((key, i) => attemptedMutationsOf(it)[i]?.kind === "set" && isCached(key)),
+  );
+  return step && siteOf(step);
 }
 
 function inputOf({ route, path, headers, body, fetches }: SavedRequest): string {

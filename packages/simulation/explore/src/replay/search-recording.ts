@@ -9,7 +9,7 @@ import type { SearchMessage, SearchRequest, SearchResult } from "../races/search
 import { type Behavior, behaviorOf, isFirstAlone, statusOf } from "./behavior.ts";
 import { checkFailures } from "./check-failures.ts";
 import { checkReads } from "./check-reads.ts";
-import { type RequestPair, rankedPairsOf } from "./choose-pairs.ts";
+import { type RankedPair, type RequestPair, rankedPairsOf } from "./choose-pairs.ts";
 import { type RecordedState, savedKeyOf } from "./recorded-states.ts";
 import type { RequestReplayer } from "./request-replayer.ts";
 import { RestartNeeded, type ResumableSearch } from "./resumable-search.ts";
@@ -54,21 +54,24 @@ export async function searchRecording(search: RecordingSearch): Promise<void> {
 
 async function searchPairs(search: RecordingSearch, timeMs: number): Promise<SearchResult> {
   const { recording, program, replayer, resumable, accept, runs, seed, onPairs } = search;
-  const chosen = rankedPairsOf(recording).filter(({ pair }) => pair[0].program === program);
-  const paired = new Set(chosen.flatMap(({ pair }) => pair));
-  const requests = recording.requests.filter((request) => paired.has(request) && request.program === program);
+  const recordedPairs = rankedPairsOf(recording).filter(({ pair }) => pair[0].program === program);
+  const own = recording.requests.filter((request) => request.program === program);
+  const byPriority = [...new Set(recordedPairs.flatMap(({ pair }) => pair))].filter((request) => own.includes(request));
   // A framework may take long to compile the routes, so the time starts after that.
   await resumable.once("warm-up", async () => {
-    for (const [request] of Map.groupBy(requests, ({ route }) => route).values()) {
+    const paired = own.filter((request) => byPriority.includes(request));
+    for (const [request] of Map.groupBy(paired, ({ route }) => route).values()) {
       await (request && replayer.warmUp(request));
     }
     return null;
   });
-  const byPriority = [...paired].filter((request) => request.program === program);
   // The first pair is searched however short the time is.
-  await replayer.replayEach(byPriority.filter((request) => chosen[0]?.pair.includes(request)));
+  await replayer.replayEach(byPriority.filter((request) => recordedPairs[0]?.pair.includes(request)));
   resumable.beginPhase("first replays", timeMs * FIRST_REPLAYS_TIME_FRACTION_MAX);
-  await replayer.replayEach(byPriority);
+  await replayer.replayEach([...new Set([...byPriority, ...own])]);
+  const chosen = rankedPairsWithLateWork(search).filter(({ pair }) => pair[0].program === program);
+  const paired = new Set(chosen.flatMap(({ pair }) => pair));
+  const requests = own.filter((request) => paired.has(request));
   resumable.beginPhase("pairs", timeMs);
   const pairs = chosen.flatMap(({ pair, isLowPriority }, i): readonly Pair[] => {
     const firsts = pair.filter((it) => it.program === program).map((request) => replayer.firstReplayOf(request));
@@ -100,12 +103,38 @@ async function searchPairs(search: RecordingSearch, timeMs: number): Promise<Sea
   return { report: { ...report, notChecked, requests: replayed }, cases: resumable.checkpoint.cases };
 }
 
+/** Also by the keys that the first replays used after their responses. */
+function rankedPairsWithLateWork({ recording, replayer }: RecordingSearch): readonly RankedPair[] {
+  const requests = recording.requests.map((request): SavedRequest => {
+    const first = replayer.firstReplayOf(request);
+    if (first.kind !== "replayed") {
+      return request;
+    }
+    const { reads, writes, hasEnqueued } = first.late;
+    return {
+      ...request,
+      reads: [...request.reads, ...reads],
+      writes: [...request.writes, ...writes],
+      hasEnqueued: request.hasEnqueued || hasEnqueued,
+    };
+  });
+  const originalOf = (request: SavedRequest): SavedRequest => recording.requests[requests.indexOf(request)] ?? request;
+  return rankedPairsOf({ ...recording, requests }).map(({ pair: [earlier, later], isLowPriority }) => ({
+    pair: [originalOf(earlier), originalOf(later)],
+    isLowPriority,
+  }));
+}
+
 /** A request that the time did not suffice for is listed with its pairs. */
 function gapsOfRequest(replayer: RequestReplayer, request: SavedRequest): readonly NotChecked[] {
   const names = [replayer.nameOf(request)];
   const first = replayer.firstReplayOf(request);
   if (first.kind === "replayed") {
-    return first.hasUndeliveredMessage ? [{ names, reason: UNDELIVERED }] : [];
+    const cached = `it sets a key at ${first.cachedUpdateSite} that it read only while recording; the value may come from a cache in memory`;
+    return [
+      ...(first.hasUndeliveredMessage ? [{ names, reason: UNDELIVERED }] : []),
+      ...(first.cachedUpdateSite === undefined ? [] : [{ names, reason: cached }]),
+    ];
   }
   const isOutdated =
     request.writes.length > 0 && request.status < 400 && STATUSES_OF_UNKNOWN_ROUTE.includes(first.status);

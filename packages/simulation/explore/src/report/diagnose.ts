@@ -4,7 +4,8 @@ import type { Mutation } from "@kvorum/kv";
 import { DIAGNOSIS_STEPS_MAX } from "../limits.ts";
 import { conflicts, covers, keyId } from "../model/footprint.ts";
 import type { Deviation } from "../model/store.ts";
-import { type Step, siteOf } from "../run/trace.ts";
+import { findFork } from "../run/stacks.ts";
+import { ownFramesOf, type Step, siteOf } from "../run/trace.ts";
 import { formatKey } from "./format-trace.ts";
 
 export type Cause =
@@ -38,6 +39,8 @@ export interface Diagnosis {
   readonly key: Uint8Array | undefined;
   readonly explanation: string;
   readonly fix: string;
+  /** For a decision on a read that a later one replaced: how earlier releases diagnosed the schedule. Accept lists may have its id. */
+  readonly released?: Diagnosis;
 }
 
 type Rule = (steps: readonly Step[]) => Diagnosis | undefined;
@@ -67,20 +70,16 @@ const BY_DEVIATION: Readonly<Record<Deviation["kind"], readonly [Cause, string, 
   stale: ["stale-read", "read returned an older state, as its consistency level allows", "Use a strong read here."],
 };
 
-const RULES: readonly Rule[] = [
-  injectedDeviation,
-  redelivery,
-  uncheckedRead,
-  abandonedCommit,
-  readAfterWrite,
-  splitWrite,
-  tornRead,
-  messageOrder,
-];
+const RULES: readonly Rule[] = [injectedDeviation, redelivery, uncheckedRead, abandonedCommit, outdatedDecision];
+/** For two steps of one actor with a step of another between them. */
+const INTERLEAVING_RULES: readonly Rule[] = [readAfterWrite, splitWrite, tornRead, messageOrder];
 
-export function diagnose(allSteps: readonly Step[]): Diagnosis {
-  const steps = allSteps.slice(0, DIAGNOSIS_STEPS_MAX);
-  for (const rule of RULES) {
+export function diagnose(steps: readonly Step[]): Diagnosis {
+  return applyRules([...RULES, ...INTERLEAVING_RULES], steps.slice(0, DIAGNOSIS_STEPS_MAX));
+}
+
+function applyRules(rules: readonly Rule[], steps: readonly Step[]): Diagnosis {
+  for (const rule of rules) {
     const diagnosis = rule(steps);
     if (diagnosis !== undefined) {
       return diagnosis;
@@ -256,6 +255,59 @@ function describeUnchecked({ read, write, commit, id, mutation }: Unchecked, fro
     return result("phantom", `${actor} acted on a list to which ${other} had since added ${key}.`, VERSION_KEY);
   }
   return result("unchecked-read", `${actor} acted on its read of ${key}, which ${other} had since changed.`);
+}
+
+/** A reads a key, B writes it, and A reads it again for a commit. No check covers what A concluded from the first read. */
+interface ReplacedRead extends Unchecked {
+  /** If so, the retry may be the mistake instead. */
+  readonly hasFailedCheck: boolean;
+}
+
+/** For each commit, the last such read that is not an earlier attempt of the same retry loop. */
+export function replacedReads(allSteps: readonly Step[]): readonly ReplacedRead[] {
+  const steps = allSteps.slice(0, DIAGNOSIS_STEPS_MAX);
+  return steps.flatMap((write, writeAt) =>
+    mutationsOf(write).flatMap(({ id, mutation }) => {
+      const usesKey = (step: Step): boolean => covers(step.task.footprint.reads, id) || writes(step, id);
+      const uses = steps.filter((step) => step.task.actor !== write.task.actor && usesKey(step));
+      return [...Map.groupBy(uses, ({ task }) => task.actor).values()].flatMap((own) => {
+        const isAfterWrite = (step: Step): boolean => steps.indexOf(step) > writeAt;
+        const isCommitted = (step: Step): boolean => step.outcome?.kind === "committed";
+        const commit = own.find((step) => isAfterWrite(step) && isCommitted(step));
+        const before = own.slice(0, commit === undefined ? 0 : own.indexOf(commit));
+        const attempts = before.slice(before.findLastIndex(isCommitted) + 1);
+        const rereads = attempts.filter((step) => isAfterWrite(step) && isRead(step));
+        const isAttempt = (step: Step, i: number): boolean =>
+          attempts[i + 1]?.outcome?.kind === "check_failed" || rereads.some((later) => isSameCall(step, later));
+        const read = attempts.findLast((step, i) => isRead(step) && !isAfterWrite(step) && !isAttempt(step, i));
+        const hasFailedCheck = attempts.some(({ outcome }) => outcome?.kind === "check_failed");
+        return commit && read && rereads.length > 0 ? { read, write, commit, id, mutation, hasFailedCheck } : [];
+      });
+    }),
+  );
+}
+
+/** False in a run without call sites. */
+function isSameCall(one: Step, other: Step): boolean {
+  const [site] = ownFramesOf(one);
+  return site !== undefined && site === ownFramesOf(other)[0] && findFork(one, other) === undefined;
+}
+
+function outdatedDecision(steps: readonly Step[]): Diagnosis | undefined {
+  const found = replacedReads(steps).find(({ hasFailedCheck }) => !hasFailedCheck);
+  if (found === undefined) {
+    return undefined;
+  }
+  const { read, write, commit, mutation } = found;
+  return {
+    cause: "unchecked-read",
+    step: commit,
+    first: read,
+    key: mutation.key,
+    explanation: `${commit.task.actor} acted on its first read of ${formatKey(mutation.key)}, which ${write.task.actor} had since changed. Reading it again for the commit did not repeat that decision.`,
+    fix: "Decide inside the retry loop, on the entry that the commit checks.",
+    released: applyRules(INTERLEAVING_RULES, steps),
+  };
 }
 
 function readAfterWrite(steps: readonly Step[]): Diagnosis | undefined {

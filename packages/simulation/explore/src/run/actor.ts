@@ -1,6 +1,7 @@
 // One thread of an application's work, with a clock and random streams that other actors do not disturb.
 import { createPrng, type Prng } from "@kvorum/base";
 import { PINNED_DRAWS_MAX } from "../limits.ts";
+import type { Deferral } from "./trace.ts";
 
 /**
  * - main: the function under test. module: code that was started outside any run. Their calls are scheduled only during together().
@@ -24,6 +25,16 @@ export class Actor {
   origin: number | undefined;
   /** The pinned random values that this actor has drawn since its last attempt to commit. */
   pinnedDraws = 0;
+  /** Those of Math.random() by their stacks, since its last call was answered. */
+  readonly pinnedDrawsByStack = new Map<string, number>();
+  /** It has returned its result, or the headers of its response. Work that it did not await may follow. */
+  hasResponded = false;
+  /** Its timers that have fired since then. */
+  lateTimers = 0;
+  /** Of the task that it is reacting to. Its next tasks inherit it. */
+  deferral: Deferral | undefined;
+  /** Tells the answers to one call apart. */
+  lastAnswer = "";
   onCrash: (() => void) | undefined;
   /** Its tasks that the scheduler has not yet performed. */
   pending = 0;
@@ -41,6 +52,13 @@ export class Actor {
   /** Identifies where in its code the actor is, across runs. */
   get position(): string {
     return `${this.id} ${this.#events} ${this.#lastEvent}`;
+  }
+
+  /** The same for the real waits at it. After its end, whether it continues depends on its last answer, and not on when it ended. */
+  get waitPosition(): string {
+    return this.status === "finished"
+      ? `${this.id} ${this.#tasks} ${this.lateTimers} ${this.lastAnswer}`
+      : this.position;
   }
 
   get isLive(): boolean {
@@ -71,8 +89,14 @@ export class Actor {
   }
 
   /** For one draw. It starts with the same values every time, also in a retry and in another handler of the same origin. */
-  pinnedRandom(): Prng {
-    return createStream(`pinned/${this.origin}/${Math.max(0, ++this.pinnedDraws - PINNED_DRAWS_MAX)}`);
+  pinnedRandom(stack?: string): Prng {
+    // A loop that fills a pool gets distinct values. Equal ones would make the pool's ids collide, also in later runs.
+    const repeats = stack === undefined ? 0 : (this.pinnedDrawsByStack.get(stack) ?? 0);
+    if (stack !== undefined) {
+      this.pinnedDrawsByStack.set(stack, repeats + 1);
+    }
+    const variant = Math.max(0, ++this.pinnedDraws - PINNED_DRAWS_MAX);
+    return createStream(`pinned/${this.origin}/${variant}${repeats === 0 ? "" : `/${repeats}`}`);
   }
 }
 

@@ -5,7 +5,7 @@
 // caused that. The position is remembered, the run is repeated, and from then on the scheduler waits there.
 // An HTTP request does such work at most positions, so in a replay the scheduler waits unless it has learned not to.
 import { realTime } from "@kvorum/runtime";
-import { IMMEDIATES_PER_BATCH, STUCK_AGAIN_AFTER_MS } from "../limits.ts";
+import { IMMEDIATES_PER_BATCH, LATE_WAIT_MS_MIN, STUCK_AGAIN_AFTER_MS } from "../limits.ts";
 import type { Actor } from "./actor.ts";
 
 /** What the runs of one search have learned about real waits. */
@@ -14,6 +14,10 @@ export interface RealWaits {
   /** By actor position. False: waiting there timed out once. */
   readonly positions: Map<string, boolean>;
   hasDeadlocked: boolean;
+  /** How long an actor that has responded may do real work before its next call. Absent: only where it was seen to. */
+  readonly lateWaitMs?: number | undefined;
+  /** The longest such work that was seen. Absent: there was none. */
+  longestLateWorkMs?: number;
 }
 
 interface TrackedWork {
@@ -34,7 +38,9 @@ export class EventLoop {
   #wake: (() => void) | undefined;
   readonly #endReaction = (): void => {
     this.#isReacting = false;
+    this.#idleSinceMs = realTime.nowMs();
   };
+  #idleSinceMs = 0;
 
   readonly #requestEndOfReaction = (): void => realTime.nextTick?.(this.#endReaction);
 
@@ -66,9 +72,16 @@ export class EventLoop {
   /** Call when an actor does something that the scheduler can see. */
   onProgress(actor: Actor, event: string): void {
     const isUncaused = !this.#isReacting && actor.pending === 0 && actor.role !== "module" && actor.role !== "atomic";
-    if (isUncaused && !this.#waits.positions.has(actor.position) && !this.#isWaitExpected(actor)) {
-      this.#waits.positions.set(actor.position, true);
+    if (isUncaused && !this.#waits.positions.has(actor.waitPosition) && !this.#isWaitExpected(actor)) {
+      this.#waits.positions.set(actor.waitPosition, true);
       this.hasLearned = true;
+    }
+    if (isUncaused && actor.hasResponded && event !== "finish") {
+      this.#waits.longestLateWorkMs = Math.max(
+        this.#waits.longestLateWorkMs ?? 0,
+        realTime.nowMs() - this.#idleSinceMs,
+      );
+      actor.deferral ??= this.#waits.lateWaitMs === undefined ? undefined : "paused";
     }
     if (isUncaused) {
       this.#beginReaction();
@@ -112,10 +125,11 @@ export class EventLoop {
       if (busy === undefined) {
         return true;
       }
-      const { position } = busy;
-      if (!(await this.#waitUntil(() => busy.position !== position, stuckAfterMs))) {
-        positions.set(position, false);
-        this.hasLearned = true;
+      const { position, waitPosition, isLive } = busy;
+      const timeoutMs = isLive ? stuckAfterMs : (this.#waits.lateWaitMs ?? LATE_WAIT_MS_MIN);
+      if (!(await this.#waitUntil(() => busy.position !== position, timeoutMs))) {
+        positions.set(waitPosition, false);
+        this.hasLearned ||= isLive;
       }
     }
   }
@@ -131,11 +145,11 @@ export class EventLoop {
   }
 
   #isInRealWait(actor: Actor): boolean {
-    if (actor.status !== "running" || actor.pending > 0) {
+    if ((actor.status !== "running" && !actor.hasResponded) || actor.pending > 0) {
       return false;
     }
     const { positions } = this.#waits;
-    const known = positions.size === 0 ? undefined : positions.get(actor.position);
+    const known = positions.size === 0 ? undefined : positions.get(actor.waitPosition);
     return known ?? ((actor.role === "actor" || actor.role === "handler") && this.#isWaitExpected(actor));
   }
 

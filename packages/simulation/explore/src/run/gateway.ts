@@ -16,6 +16,7 @@ export interface Request {
   readonly actor: Actor;
   readonly operation: Operation;
   readonly call: KvCall | undefined;
+  readonly stack: (() => string) | undefined;
   readonly signal: AbortSignal | undefined;
   readonly answer: (outcome: Outcome) => void;
 }
@@ -153,14 +154,16 @@ export class Gateway {
   }
 
   #schedule(request: Request, isEnabled: (() => boolean) | undefined): void {
-    const { actor, operation, call } = request;
+    const { actor, operation, call, stack } = request;
     this.#scheduler.add({
       id: actor.nextTaskId(),
       actor: actor.id,
       owner: actor,
-      action: { kind: "call", operation, call },
+      action: { kind: "call", operation, call, stack },
       footprint: footprintOf(operation),
       sinceStep: this.#scheduler.steps.length,
+      isLate: actor.hasResponded,
+      deferral: actor.deferral,
       sinceMs: isEnabled === undefined ? this.#store.nowMs : Number.POSITIVE_INFINITY,
       isEnabled,
       perform: (step) => this.#perform(request, step),
@@ -232,9 +235,12 @@ export class Gateway {
     if (outcome.kind === "committed" || outcome.kind === "check_failed") {
       actor.pinnedDraws = 0;
     }
+    actor.pinnedDrawsByStack.clear();
+    actor.lastAnswer = outcome.kind;
     for (const entries of outcome.kind === "read" ? outcome.ranges : []) {
       for (const entry of entries) {
         this.observe(actor, entry);
+        actor.lastAnswer += ` ${partsOfVersionstamp(entry.versionstamp).index}`;
       }
     }
     answer(outcome);

@@ -2,6 +2,7 @@
 import nodeCrypto, { randomUUID } from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
 import type { Prng } from "@kvorum/base";
+import { realTime } from "@kvorum/runtime";
 import { isCalledByApplication } from "@kvorum/sdk";
 import {
   type ApplicationClock,
@@ -12,6 +13,8 @@ import {
 } from "@kvorum/sim-cluster/routing";
 import { START_WALL_MS } from "../limits.ts";
 import { type Context, currentContext, type Pinning, type Run } from "./run.ts";
+import { captureStack } from "./stacks.ts";
+import { findWarmUpTimers } from "./warm-up-timers.ts";
 
 /** Changes ids and codes, but hardly ever a jitter or a branch. */
 const RANDOM_PERTURBATION = 1.234_567e-5;
@@ -29,7 +32,7 @@ export function replaceGlobals(ended: AbortSignal): void {
   prepareGlobals();
   replaceInActors(Math, "random", ended, (caller) => {
     const { run, actor } = caller;
-    const prng = pinningOf(caller) === undefined ? actor.random("math") : actor.pinnedRandom();
+    const prng = pinningOf(caller) === undefined ? actor.random("math") : actor.pinnedRandom(captureStack()());
     const value = prng.float() + prng.float() / 2 ** 32;
     return run.options.isPerturbed ? (value + RANDOM_PERTURBATION) % 1 : value;
   });
@@ -68,7 +71,8 @@ function findCaller(): Context | undefined {
 function findClock(): ApplicationClock | undefined {
   const caller = findCaller();
   if (caller === undefined || (caller.run.options.isReplay && caller.run.isOver)) {
-    return undefined;
+    const timers = findWarmUpTimers();
+    return timers && { timers: applicationTimersOnly(timers), wallNowMs: realTime.wallNowMs, nowMs: realTime.nowMs };
   }
   const { run, actor } = caller;
   const pinning = pinningOf(caller);
@@ -81,7 +85,7 @@ function findClock(): ApplicationClock | undefined {
 }
 
 /** A framework's timers guard real I/O, such as a compilation, which virtual time would overtake. */
-function applicationTimersOnly(timers: ApplicationTimers): ApplicationClock["timers"] {
+function applicationTimersOnly(timers: ApplicationClock["timers"]): ApplicationClock["timers"] {
   return {
     start: (...parameters) => (isCalledByApplication() ? timers.start(...parameters) : undefined),
     clear: (id) => timers.clear(id),

@@ -6,8 +6,11 @@ import type { SentRequest } from "@kvorum/hook/replay";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { KvCall } from "@kvorum/sdk";
 import {
+  CALL_DELAY_MS_MAX,
   CLOCK_SHIFT_MS,
   IMMEDIATE_CALLS_MAX,
+  LATE_TIMER_DELAY_MS_MAX,
+  LATE_TIMERS_MAX,
   QUEUE_DRAIN_MS,
   REPLAY_CLOCK_SHIFT_MS,
   START_WALL_MS,
@@ -21,7 +24,8 @@ import { Actor, type Role } from "./actor.ts";
 import { EventLoop, type RealWaits } from "./event-loop.ts";
 import { CLOSED, type Fault, Gateway, type PlannedDeviation } from "./gateway.ts";
 import { type Mode, type PendingTask, Scheduler } from "./scheduler.ts";
-import type { Action, Chooser, Failure, Trace } from "./trace.ts";
+import { captureStack } from "./stacks.ts";
+import type { Action, Chooser, Deferral, Failure, Trace } from "./trace.ts";
 
 export interface RunOptions {
   readonly chooser: Chooser;
@@ -38,6 +42,8 @@ export interface RunOptions {
   /** The actors are recorded HTTP requests to a real server in this thread. */
   readonly isReplay?: boolean | undefined;
   readonly planned?: PlannedDeviation | undefined;
+  /** together() also waits for the timers that its actors leave behind. */
+  readonly hasLateWork?: boolean | undefined;
 }
 
 /** The clock stands still, and an action always draws the same random value, as do the handlers of its messages. */
@@ -57,6 +63,9 @@ interface Timer {
   readonly id: string;
   readonly actor: Actor;
   readonly atMs: number;
+  readonly delayMs: number;
+  /** Of what it starts, if it fires after the response. */
+  readonly deferral: Deferral;
   readonly callback: () => void;
 }
 
@@ -120,7 +129,7 @@ export class Run {
     this.store = new Store(log, this.#startedAtMs);
     this.#scheduler = new Scheduler(this.store, options.chooser);
     this.gateway = new Gateway(this.store, this.#scheduler, options.faults, options.planned);
-    this.eventLoop = new EventLoop(options.waits, (actor) => options.isReplay === true && this.#hasNoTimer(actor));
+    this.eventLoop = new EventLoop(options.waits, (actor) => options.isReplay === true && this.#isDoingRealWork(actor));
     this.#main = this.#addActor("main", "main");
     this.#module = this.#addActor("module", "module");
   }
@@ -177,7 +186,8 @@ export class Run {
         return;
       }
       // A server's background work runs on real time, so it would make the runs differ.
-      const isBackground = this.options.isReplay && actor === this.#module && this.#group !== null;
+      const { options } = this;
+      const isBackground = options.isReplay && actor === this.#module && options.hasLateWork;
       if (isBackground && (operation.kind === "read" || operation.kind === "commit")) {
         return;
       }
@@ -188,7 +198,8 @@ export class Run {
         this.#end({ kind: "endless", message });
         return;
       }
-      this.gateway.submit({ actor, operation, call, signal, answer }, isImmediate);
+      const stack = options.hasCallSites ? captureStack() : undefined;
+      this.gateway.submit({ actor, operation, call, stack, signal, answer }, isImmediate);
     });
   }
 
@@ -252,7 +263,15 @@ export class Run {
     if (actor === undefined) {
       return () => undefined;
     }
-    const timer = { id: actor.nextTaskId(), actor, atMs: this.store.nowMs + delayMs, callback };
+    const deferral = actor.hasResponded ? (actor.deferral ?? "paused") : "scheduled";
+    const timer: Timer = {
+      id: actor.nextTaskId(),
+      actor,
+      atMs: this.store.nowMs + delayMs,
+      delayMs,
+      deferral,
+      callback,
+    };
     this.#timers.splice(this.#timers.findLastIndex(({ atMs }) => atMs <= timer.atMs) + 1, 0, timer);
     return () => {
       this.#timers = this.#timers.filter((other) => other !== timer);
@@ -270,7 +289,8 @@ export class Run {
     if (group !== null && !this.#actors.some(({ role, isLive }) => isLive && role === "actor")) {
       group.finishedAtMs ??= this.store.nowMs;
       const isDrained = this.gateway.messageDueAtMs > group.finishedAtMs + QUEUE_DRAIN_MS;
-      if (isDrained && enabled.length === 0 && this.#liveActors().length === 0) {
+      const hasLateTimer = this.#timers.some((timer) => timer.actor.hasResponded && mayFire(timer));
+      if (isDrained && !hasLateTimer && enabled.length === 0 && this.#liveActors().length === 0) {
         this.#closeGroup(group);
         return true;
       }
@@ -294,8 +314,16 @@ export class Run {
     return true;
   }
 
-  #hasNoTimer(actor: Actor): boolean {
-    return !this.#timers.some((timer) => timer.actor === actor);
+  /** For an actor of a replay that has no task. */
+  #isDoingRealWork(actor: Actor): boolean {
+    const timers = this.#timers.filter((timer) => timer.actor === actor);
+    if (actor.status === "finished") {
+      return this.options.waits.lateWaitMs !== undefined;
+    }
+    // Before a timer that fires only in a streamed response, find out whether the response has ended.
+    return actor.hasResponded
+      ? actor.lateTimers === LATE_TIMERS_MAX || timers.every(({ delayMs }) => delayMs > LATE_TIMER_DELAY_MS_MAX)
+      : timers.length === 0;
   }
 
   #liveActors(): readonly Actor[] {
@@ -323,10 +351,10 @@ export class Run {
   }
 
   #nextTimer(): PendingTask | undefined {
-    const timer = this.#timers.find(({ actor }) => actor.status !== "crashed");
+    const timer = this.#timers.find(mayFire);
     const storeAtMs = Math.min(this.gateway.messageDueAtMs, this.gateway.expiryDueAtMs);
     const due = timer !== undefined && timer.atMs <= storeAtMs ? timer : undefined;
-    const atMs = Math.max(this.store.nowMs, due?.atMs ?? storeAtMs);
+    const atMs = Math.max(this.store.nowMs, due === undefined ? storeAtMs : firingAtMs(due));
     if (!Number.isFinite(atMs)) {
       return undefined;
     }
@@ -338,14 +366,17 @@ export class Run {
       action: { kind: "time", atMs },
       footprint: NO_FOOTPRINT,
       sinceStep: 0,
+      isLate: owner.hasResponded,
+      deferral: owner.hasResponded ? due?.deferral : undefined,
       sinceMs: atMs,
       perform: (step) => {
         this.store.nowMs = Math.max(this.store.nowMs, atMs);
         this.#timers = this.#timers.filter((other) => other !== due);
+        owner.lateTimers += Number(owner.hasResponded);
         try {
           due === undefined ? this.store.sweep(this.#scheduler.decider(step)) : due.callback();
         } catch (error) {
-          this.#end({ kind: "error", error });
+          owner.hasResponded ? this.unhandled.push(error) : this.#end({ kind: "error", error });
         }
       },
     };
@@ -392,6 +423,8 @@ export class Run {
         action,
         footprint: action.kind === "external" ? EXTERNAL_FOOTPRINT : NO_FOOTPRINT,
         sinceStep: this.#scheduler.steps.length,
+        isLate: owner.hasResponded,
+        deferral: owner.deferral,
         sinceMs: this.store.nowMs,
         isEnabled: undefined,
         perform,
@@ -405,6 +438,7 @@ export class Run {
     } finally {
       this.eventLoop.onProgress(actor, "finish");
       actor.status = actor.status === "crashed" ? "crashed" : "finished";
+      actor.hasResponded ||= this.options.hasLateWork === true && (actor.role === "actor" || actor.role === "handler");
     }
   }
 
@@ -446,6 +480,16 @@ export class Run {
       this.eventLoop.wake();
     }
   }
+}
+
+function mayFire({ actor, delayMs }: Timer): boolean {
+  const isWithinLimits = delayMs <= LATE_TIMER_DELAY_MS_MAX && actor.lateTimers < LATE_TIMERS_MAX;
+  return actor.status !== "crashed" && (actor.isLive || !actor.hasResponded || isWithinLimits);
+}
+
+/** After a response, a long delay is cut to just more than a call may take. Otherwise the records of a race could expire meanwhile. */
+function firingAtMs({ actor, atMs, delayMs }: Timer): number {
+  return actor.hasResponded ? Math.min(atMs, atMs - delayMs + CALL_DELAY_MS_MAX + 1) : atMs;
 }
 
 function notAwaited(): KvorumError {

@@ -98,6 +98,7 @@ async function execute(
     pinning,
     isReplay,
     planned,
+    hasLateWork,
   }: Parameters<Execute>[1],
   setRoute: ReturnType<typeof interceptOpenKv>,
   cache: SnapshotCache<Snapshot>,
@@ -114,6 +115,7 @@ async function execute(
       pinning,
       isReplay,
       planned,
+      hasLateWork,
     });
     const ended = new AbortController();
     setRoute({ open: (database) => openKvIn(run, database), ended: ended.signal });

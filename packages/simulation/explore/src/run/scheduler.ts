@@ -7,7 +7,7 @@ import type { Choice, Chooser, Option, Step, Task } from "./trace.ts";
 
 /**
  * - concurrent: every choice is offered.
- * - serial: one actor at a time, with default answers. Only the order of the actors is offered.
+ * - serial: one actor at a time, with default answers. Only the order of the actors, and of the timers after their responses, is offered.
  * - default: nothing is offered.
  */
 export type Mode = "concurrent" | "serial" | "default";
@@ -75,8 +75,9 @@ export class Scheduler {
     const previous = this.steps.findLast((other) => other.task.actor === task.actor);
     const step: Step = { task, deviations: [], isRepeat: repeats > 1, previous };
     this.steps.push(step);
-    this.#current = action.kind === "time" && this.mode === "serial" ? this.#current : owner;
+    this.#current = action.kind === "time" && !task.isLate && this.mode === "serial" ? this.#current : owner;
     owner.record(action.kind);
+    owner.deferral = task.deferral;
     task.perform(step);
     this.isFair ||= repeats > REPEATS_MAX || this.steps.length > CHOICE_STEPS_MAX;
   }
@@ -137,7 +138,7 @@ export class Scheduler {
       }
     }
     if (this.mode !== "concurrent") {
-      const isSleeping = current?.status === "running" && timer?.owner === current;
+      const isSleeping = current?.status === "running" && timer?.owner === current && !timer.isLate;
       const forced = own ?? (isSleeping ? timer : undefined) ?? (this.mode === "default" ? tasks[0] : undefined);
       if (forced !== undefined) {
         return forced;
@@ -145,7 +146,12 @@ export class Scheduler {
     }
     const isFirstOfActor = (task: PendingTask): boolean => tasks.find(({ owner }) => owner === task.owner) === task;
     const offered = this.mode === "serial" ? tasks.filter(isFirstOfActor) : tasks.slice();
-    if (timer !== undefined && (tasks.length === 0 || (this.mode === "concurrent" && mayOvertake(timer, tasks)))) {
+    if (timer?.isLate && this.mode === "serial") {
+      offered.unshift(timer);
+    } else if (
+      timer !== undefined &&
+      (tasks.length === 0 || (this.mode === "concurrent" && mayOvertake(timer, tasks)))
+    ) {
       offered.push(timer);
     }
     const after = `${this.steps.at(-1)?.task.id ?? ""}>`;

@@ -5,12 +5,25 @@ import type { Footprint } from "../model/footprint.ts";
 import type { Deviation } from "../model/store.ts";
 
 export type Action =
-  | { readonly kind: "call"; readonly operation: Operation; readonly call: KvCall | undefined }
+  | {
+      readonly kind: "call";
+      readonly operation: Operation;
+      readonly call: KvCall | undefined;
+      /** In a run that captures call sites. */
+      readonly stack: (() => string) | undefined;
+    }
   /** An actor begins. A queue handler has its serialized message. */
   | { readonly kind: "start"; readonly message?: Uint8Array | undefined; readonly isRedelivery?: boolean | undefined }
   | { readonly kind: "external"; readonly name: string }
   /** Virtual time advances to a timer, a delayed message or an expiry. */
   | { readonly kind: "time"; readonly atMs: number };
+
+/**
+ * What separates a task from its actor's response.
+ * - scheduled: a timer that was set before the response, and fired after it.
+ * - paused: only a later timer, such as a retry's, or real work.
+ */
+export type Deferral = "scheduled" | "paused";
 
 /** Something that can happen next. */
 export interface Task {
@@ -21,6 +34,9 @@ export interface Task {
   readonly footprint: Footprint;
   /** How many steps the run had taken when this became pending. */
   readonly sinceStep: number;
+  /** The actor had responded by then. */
+  readonly isLate: boolean;
+  readonly deferral: Deferral | undefined;
 }
 
 export interface Step {
@@ -97,6 +113,13 @@ export function locatedCommitsOf(steps: readonly Step[]): readonly Step[] {
 /** Those of a commit, whatever its outcome; empty for any other step. */
 export function attemptedMutationsOf({ task: { action } }: Step): readonly Mutation[] {
   return action.kind === "call" && action.operation.kind === "commit" ? action.operation.write.mutations : [];
+}
+
+/** Whether the step is a commit with a queue message, whatever its outcome. */
+export function hasEnqueued({ task: { action } }: Step): boolean {
+  return (
+    action.kind === "call" && action.operation.kind === "commit" && (action.operation.write.enqueues?.length ?? 0) > 0
+  );
 }
 
 /** A call whose stack shows only a library gets the frames of the actor's last call from the application. */

@@ -116,9 +116,17 @@ export function compareWithBaseline(report: RaceReport, baseline: Baseline, dire
   ];
   const added = routes.map(({ route }) => comparable(route)).filter((route) => !Object.hasOwn(baseline.routes, route));
   const note = `the baseline lacks ${added.join(", ")}: add --update-baseline to limit the round trips there`;
-  const superseded = unusedIdWarnings(baseline.accepted, []);
+  const superseded = unusedIdWarnings(
+    baseline.accepted.filter((id) => !isOfUnknownCause(id)),
+    [],
+  );
   const warnings = [...report.warnings.filter((it) => !superseded.includes(it)), ...(added.length > 0 ? [note] : [])];
   return { ...report, ok: report.ok && regressions.length === 0, regressions, warnings };
+}
+
+/** Earlier releases also gave this cause to differences that came from the application's memory, and that are no longer reported. */
+function isOfUnknownCause(id: string): boolean {
+  return id.startsWith("order:");
 }
 
 /** One race may have an id for each of its symptoms, and other test data may show only some of them. */
@@ -128,7 +136,7 @@ function findFixedRaces({ accepted }: Baseline, { findings }: RaceReport): reado
     findings.some(
       ({ kind, ids }) => ids.includes(id) || (kind === "race" && ids.map(withoutCause).includes(withoutCause(id))),
     );
-  return accepted.filter((id) => !occurs(id));
+  return accepted.filter((id) => !occurs(id) && !isOfUnknownCause(id));
 }
 
 /** A route that the baseline lacks, and that runs all the lines of one that is gone. */

@@ -1,0 +1,36 @@
+// What the order of a run's KV calls shows by itself, whatever their values.
+import { conflicts } from "../model/footprint.ts";
+import { hasEnqueued, type Step } from "../run/trace.ts";
+
+/** Conflict serializability: the actors can be ordered so that each call sees the same writes as when they run one at a time. */
+export function isSerializable(steps: readonly Step[]): boolean {
+  const successors = new Map(steps.map(({ task }) => [task.actor, new Set<string>()]));
+  for (const [at, later] of steps.entries()) {
+    const { actor, action, footprint } = later.task;
+    for (const earlier of steps.slice(0, at).filter(({ task }) => task.actor !== actor)) {
+      const mayHaveSent = action.kind === "start" && action.message !== undefined && hasEnqueued(earlier);
+      if (mayHaveSent || conflicts(earlier.task.footprint, footprint)) {
+        successors.get(earlier.task.actor)?.add(actor);
+      }
+    }
+  }
+  // The graph has no cycle if removing the actors without successors empties it.
+  for (let size = -1; size !== successors.size; ) {
+    size = successors.size;
+    for (const [actor, own] of successors) {
+      if (![...own].some((other) => successors.has(other))) {
+        successors.delete(actor);
+      }
+    }
+  }
+  return successors.size === 0;
+}
+
+/** Whether one actor had two conflicting calls in flight together. @param steps of the whole run */
+export function hasParallelConflict(steps: readonly Step[]): boolean {
+  return steps.some(({ task }, at) =>
+    steps
+      .slice(task.sinceStep, at)
+      .some((other) => other.task.actor === task.actor && conflicts(other.task.footprint, task.footprint)),
+  );
+}

@@ -1,0 +1,152 @@
+// Compares a schedule with the serial orders when the application's memory changes the outcome of each.
+//
+// One repetition cannot mask a value that has few states, such as the first word of a list that is shuffled in place. So each is repeated
+// several times. They differ only if some fact holds in all repetitions of one, and in none of the other.
+import { createPrng, mustExist } from "@kvorum/base";
+import { MEMORY_SAMPLES, REPEATABLE_SAMPLES } from "../limits.ts";
+import type { Mode } from "../run/scheduler.ts";
+import { follow, type Schedule, scheduleOf } from "../run/trace.ts";
+import type { References } from "./classify-run.ts";
+import { factsOf, maskOutcome, type OutcomeText, type RunOutcome } from "./outcome.ts";
+import type { ActionsRun } from "./run-actions.ts";
+import { exactText, keyOf, type SerialOutcomes, type Subject } from "./serial-outcomes.ts";
+
+export type SampledComparison =
+  /** Memory has no effect, so a single comparison is valid. */
+  | { readonly kind: "repeatable" }
+  /** A serial order gives the outcome, apart from the values that vary. They are masked in the text. */
+  | { readonly kind: "similar"; readonly text: OutcomeText }
+  | ({ readonly kind: "different"; readonly text: OutcomeText } & Omit<References, "runs">);
+
+export class SampledOutcomes {
+  readonly #subject: Subject;
+  /** One for each serial order. */
+  readonly #serial: readonly Samples[];
+  /** The unmasked outcomes that were found to be repeatable. */
+  readonly #repeatable = new Set<string>();
+  #alone: (readonly OutcomeText[])[] | undefined;
+
+  constructor({ subject, runs }: SerialOutcomes) {
+    this.#subject = subject;
+    const byOrder = new Map(runs.map((run) => [scheduleOf(run).join(), run]));
+    this.#serial = [...byOrder.values()].map((run) => new Samples(subject, "serial", run));
+  }
+
+  /** @param run of the same subject as the serial orders */
+  async compare(run: ActionsRun): Promise<SampledComparison> {
+    const exact = keyOf(exactText(run));
+    const own = new Samples(this.#subject, "concurrent", run);
+    const all = [own, ...this.#serial];
+    const isRepeatable =
+      this.#repeatable.has(exact) || (await fill(all, REPEATABLE_SAMPLES)).every((it) => it.isUniform);
+    if (isRepeatable) {
+      this.#repeatable.add(exact);
+      return { kind: "repeatable" };
+    }
+    await fill(all, MEMORY_SAMPLES);
+    // A counter in memory grows, so the serial orders also need a sample that is as recent as the schedule's.
+    for (const samples of this.#serial) {
+      if (!this.#isExplained(own)) {
+        await samples.add();
+      }
+    }
+    const text = own.masked();
+    return this.#isExplained(own)
+      ? { kind: "similar", text }
+      : { kind: "different", text, serial: this.#serial.map((it) => it.masked()), alone: () => this.#findAlone() };
+  }
+
+  #isExplained(own: Samples): boolean {
+    return this.#serial.some((serial) => !own.hasOwnFact(serial) && !serial.hasOwnFact(own));
+  }
+
+  async #findAlone(): ReturnType<References["alone"]> {
+    if (this.#alone === undefined) {
+      const all = this.#subject.actions.map((action) => new Samples({ ...this.#subject, actions: [action] }, "serial"));
+      this.#alone = (await fill(all, MEMORY_SAMPLES)).map((samples) => [samples.masked()]);
+    }
+    return this.#alone;
+  }
+}
+
+/** In a random order, so that a value which cycles through its states is not in the same one each time. */
+async function fill(all: readonly Samples[], count: number): Promise<readonly Samples[]> {
+  const prng = createPrng(0, "samples");
+  const findLacking = (): readonly Samples[] => all.filter((samples) => samples.count < count);
+  for (let lacking = findLacking(); lacking.length > 0; lacking = findLacking()) {
+    await lacking[prng.integer(0, lacking.length - 1)]?.add();
+  }
+  return all;
+}
+
+/** The outcomes of one schedule. */
+class Samples {
+  count = 0;
+  readonly #subject: Subject;
+  readonly #mode: Mode;
+  readonly #schedule: Schedule;
+  /** The first ones, which are enough for a mask. */
+  readonly #outcomes: RunOutcome[] = [];
+  /** The distinct outcomes without a perturbation. */
+  readonly #texts = new Set<string>();
+  /** In how many outcomes each fact holds, and its distinct counts in them. */
+  readonly #facts = new Map<string, { outcomes: number; readonly counts: Set<number> }>();
+  #finished = 0;
+
+  /** @param first absent: the default schedule */
+  constructor(subject: Subject, mode: Mode, first?: ActionsRun) {
+    this.#subject = subject;
+    this.#mode = mode;
+    this.#schedule = first === undefined ? [] : scheduleOf(first);
+    if (first !== undefined) {
+      this.#record(first, false);
+    }
+  }
+
+  get isUniform(): boolean {
+    return this.#texts.size === 1;
+  }
+
+  /** Some samples have another clock and other random values, so that ids and timestamps vary as well. */
+  async add(): Promise<void> {
+    const { runActions, actions } = this.#subject;
+    const isPerturbed = this.count >= REPEATABLE_SAMPLES && this.count % 2 === 1;
+    const createChooser = (): ReturnType<typeof follow> => follow(this.#schedule);
+    this.#record(await runActions(actions, { mode: this.#mode, createChooser, isPerturbed }), isPerturbed);
+  }
+
+  /** Whether a fact always holds here, and there never, or always with another count. */
+  hasOwnFact(other: Samples): boolean {
+    return [...this.#facts].some(([fact, { outcomes }]) => {
+      const [count, otherCount] = [this.#constantCountOf(fact), other.#constantCountOf(fact)];
+      return otherCount === 0
+        ? outcomes === this.#finished
+        : count !== undefined && otherCount !== undefined && count !== otherCount;
+    });
+  }
+
+  #constantCountOf(fact: string): number | undefined {
+    const { outcomes = this.#finished, counts = new Set([0]) } = this.#facts.get(fact) ?? {};
+    return outcomes === this.#finished && counts.size === 1 ? [...counts][0] : undefined;
+  }
+
+  masked(): OutcomeText {
+    const [first, ...others] = this.#outcomes;
+    return maskOutcome(mustExist(first, "an outcome"), others, false);
+  }
+
+  #record(run: ActionsRun, isPerturbed: boolean): void {
+    this.count++;
+    if (!isPerturbed) {
+      this.#texts.add(keyOf(exactText(run)));
+    }
+    if (run.outcome !== undefined) {
+      this.#finished++;
+      this.#outcomes.push(...(this.#outcomes.length < MEMORY_SAMPLES ? [run.outcome] : []));
+      for (const [fact, count] of factsOf(run.outcome)) {
+        const { outcomes = 0, counts = new Set<number>() } = this.#facts.get(fact) ?? {};
+        this.#facts.set(fact, { outcomes: outcomes + 1, counts: counts.add(count) });
+      }
+    }
+  }
+}
