@@ -32,6 +32,7 @@ export class EventLoop {
   hasLearned = false;
   readonly #waits: RealWaits;
   readonly #isWaitExpected: (actor: Actor) => boolean;
+  readonly #hasTimer: (actor: Actor) => boolean;
   readonly #tracked: TrackedWork[] = [];
   /** True while the promise reactions to a step are running. */
   #isReacting = true;
@@ -64,7 +65,8 @@ export class EventLoop {
   };
 
   /** @param isWaitExpected whether an actor without a task, at an unknown position, is doing real work */
-  constructor(waits: RealWaits, isWaitExpected: (actor: Actor) => boolean) {
+  constructor(waits: RealWaits, isWaitExpected: (actor: Actor) => boolean, hasTimer: (actor: Actor) => boolean) {
+    this.#hasTimer = hasTimer;
     this.#isWaitExpected = isWaitExpected;
     this.#waits = waits;
   }
@@ -126,10 +128,11 @@ export class EventLoop {
         return true;
       }
       const { position, waitPosition, isLive } = busy;
-      const timeoutMs = isLive ? stuckAfterMs : (this.#waits.lateWaitMs ?? LATE_WAIT_MS_MIN);
+      const mayBeIdle = !isLive || (busy.hasResponded && this.#hasTimer(busy));
+      const timeoutMs = mayBeIdle ? (this.#waits.lateWaitMs ?? LATE_WAIT_MS_MIN) : stuckAfterMs;
       if (!(await this.#waitUntil(() => busy.position !== position, timeoutMs))) {
         positions.set(waitPosition, false);
-        this.hasLearned ||= isLive;
+        this.hasLearned ||= !mayBeIdle;
       }
     }
   }

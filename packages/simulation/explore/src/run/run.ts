@@ -129,7 +129,11 @@ export class Run {
     this.store = new Store(log, this.#startedAtMs);
     this.#scheduler = new Scheduler(this.store, options.chooser);
     this.gateway = new Gateway(this.store, this.#scheduler, options.faults, options.planned);
-    this.eventLoop = new EventLoop(options.waits, (actor) => options.isReplay === true && this.#isDoingRealWork(actor));
+    this.eventLoop = new EventLoop(
+      options.waits,
+      (actor) => options.isReplay === true && this.#isDoingRealWork(actor),
+      (actor) => this.#timers.some((timer) => timer.actor === actor),
+    );
     this.#main = this.#addActor("main", "main");
     this.#module = this.#addActor("module", "module");
   }
