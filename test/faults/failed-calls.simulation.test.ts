@@ -151,6 +151,20 @@ test("failed calls: a retry that ends with a higher revision has finished", asyn
   expect(await resultOf(publish)).toMatchObject({ result: "records-left" });
 });
 
+test.for([2, 3, 4])(
+  "failed calls: a choice among %i names by a counter in memory is no missing write",
+  async (count) => {
+    let next = 0;
+    const open: Handler = async (kv) => {
+      const agent = ["ada", "bob", "eve", "joe"][next++ % count];
+      const last = await kv.get<number>(["last"]);
+      const id = (last.value ?? 0) + 1;
+      return (await kv.atomic().check(last).set(last.key, id).set(["ticket", id], { agent }).commit()).ok ? 201 : 409;
+    };
+    expect(await resultOf(open)).toMatchObject({ result: "no-effect" });
+  },
+);
+
 test("failed calls: a request that does not replay is listed as not checked", async () => {
   const recording = await record((kv) => ({ fill: () => fill(kv), act: () => move(kv) }), ["fill", "act"]);
   const report = await replay((kv) => ({ fill: () => fill(kv), act: async () => 401 }), recording);

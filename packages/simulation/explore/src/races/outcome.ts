@@ -146,17 +146,22 @@ export function formatOutcome({ results, changes }: RunOutcome, mapLeaf: MapLeaf
   };
 }
 
-/** Masked ids are numbered, so that one id used twice still differs from two ids. */
-export function maskOutcome(outcome: RunOutcome, repetitions: readonly RunOutcome[], isOrdered: boolean): OutcomeText {
-  const leavesByRepetition = repetitions.map((repetition) => {
-    const leaves = new Set<string>();
-    formatOutcome(repetition, collectInto(leaves));
-    return leaves;
-  });
+/**
+ * Masked ids are numbered, so that one id used twice still differs from two ids.
+ * @param varying from varyingTextsOf(). These are masked even if a repetition has them by chance
+ */
+export function maskOutcome(
+  outcome: RunOutcome,
+  repetitions: readonly RunOutcome[],
+  isOrdered: boolean,
+  varying?: ReadonlySet<string>,
+): OutcomeText {
+  const leavesByRepetition = repetitions.map(leavesOf);
   const initial = new Set<string>();
   formatValue(outcome.initialValues(), collectInto(initial));
   const masks = new Map([...initial].map((text, i) => [text, `<initial ${i}>`]));
-  const isVolatile = (text: string): boolean => leavesByRepetition.some((leaves) => !leaves.has(text));
+  const isVolatile = (text: string): boolean =>
+    varying?.has(text) || leavesByRepetition.some((leaves) => !leaves.has(text));
   const anonymous: MapLeaf = (text) => (isVolatile(text) ? (masks.get(text) ?? "<varies>") : text);
   const arranged = <T extends object>(part: T): T =>
     isOrdered || !("value" in part) ? part : { ...part, value: withoutOrder(part.value, anonymous) };
@@ -251,6 +256,19 @@ function formatChange(change: Change, leaf: MapLeaf): string {
     case "unhandled":
       return `unhandled ${formatValue(change.value, leaf)} ends the process`;
   }
+}
+
+/** The texts that only some repetitions of one run have. Not numbers, which mean other things elsewhere. */
+export function varyingTextsOf(repetitions: readonly RunOutcome[]): ReadonlySet<string> {
+  const all = repetitions.map(leavesOf);
+  const isVarying = (text: string): boolean => /\p{L}{2}/u.test(text) && all.some((leaves) => !leaves.has(text));
+  return new Set(all.flatMap((leaves) => [...leaves].filter(isVarying)));
+}
+
+function leavesOf(outcome: RunOutcome): ReadonlySet<string> {
+  const leaves = new Set<string>();
+  formatOutcome(outcome, collectInto(leaves));
+  return leaves;
 }
 
 function collectInto(leaves: Set<string>): MapLeaf {

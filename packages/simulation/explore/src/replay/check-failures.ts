@@ -3,12 +3,12 @@
 // with those of one and of two requests without a fault.
 
 import type { SavedRequest } from "@kvorum/hook/recording";
-import { FAILED_CALLS_PER_LINE_MAX } from "../limits.ts";
+import { FAILED_CALLS_PER_LINE_MAX, MEMORY_SAMPLES } from "../limits.ts";
 import { describeFailure, invalid } from "../options.ts";
 import { excerpt, withCounts, without } from "../races/check-pair.ts";
 import { anonymous } from "../races/classify-run.ts";
 import { type FailedCallResult, mergeFailedCalls, notCheckedFailedCalls } from "../races/failed-call-results.ts";
-import { type ActionResult, hasMask, maskOutcome, type RunOutcome } from "../races/outcome.ts";
+import { type ActionResult, hasMask, maskOutcome, type RunOutcome, varyingTextsOf } from "../races/outcome.ts";
 import { OUT_OF_TIME } from "../races/race-report.ts";
 import type { ActionsRun } from "../races/run-actions.ts";
 import { exactText, keyOf } from "../races/serial-outcomes.ts";
@@ -126,16 +126,21 @@ class Comparison {
 
   /** @throws KvorumError invalid_argument — the runs without a fault differ from each other */
   static async start(alone: AloneRun, hide: (value: unknown) => unknown): Promise<Comparison> {
-    const twice = await alone.repeat({ isTwice: true });
     const again = await alone.repeat({});
+    const twice = await alone.repeat({ isTwice: true });
     // Ids that a run does not control decide the order of lists.
     const isOrdered = keyOf(exactText(again)) === keyOf(exactText(alone.run));
+    const samples = [alone.run, again];
+    while (!isOrdered && samples.length < MEMORY_SAMPLES) {
+      samples.push(await alone.repeat({}));
+    }
+    const varying = varyingTextsOf(samples.flatMap(({ outcome }) => outcome ?? []));
     const effectsOf = async (repetition: Repetition, run?: ActionsRun): Promise<Effects> => {
       const runs = [
         run ?? (await alone.repeat(repetition)),
         await alone.repeat({ ...repetition, isPerturbed: repetition.pinning === undefined }),
       ] as const;
-      return withHiddenValues(hide, () => maskedEffectsOf(runs, isOrdered));
+      return withHiddenValues(hide, () => maskedEffectsOf(runs, isOrdered, varying));
     };
     const once = await effectsOf({}, alone.run);
     if (!isOrdered && JSON.stringify(await effectsOf({}, again)) !== JSON.stringify(once)) {
@@ -275,7 +280,11 @@ class Comparison {
 }
 
 /** @throws KvorumError invalid_argument — the run did not finish */
-function maskedEffectsOf(runs: readonly [ActionsRun, ActionsRun], isOrdered: boolean): Effects {
+function maskedEffectsOf(
+  runs: readonly [ActionsRun, ActionsRun],
+  isOrdered: boolean,
+  varying: ReadonlySet<string>,
+): Effects {
   const [run, perturbed] = runs;
   const mask = (part: (outcome: RunOutcome, steps: readonly Step[]) => Partial<RunOutcome>): readonly string[] => {
     const only = ({ outcome, steps, failure }: ActionsRun): RunOutcome => {
@@ -284,7 +293,7 @@ function maskedEffectsOf(runs: readonly [ActionsRun, ActionsRun], isOrdered: boo
       }
       return { ...outcome, results: [], changes: [], ...part(outcome, steps) };
     };
-    const { results, data } = maskOutcome(only(run), [only(perturbed)], isOrdered);
+    const { results, data } = maskOutcome(only(run), [only(perturbed)], isOrdered, varying);
     return [...results, ...data].map((line) => anonymous(line) ?? "").sort();
   };
   const ofKind = (kind: Change["kind"], map: (value: unknown) => unknown) =>
