@@ -222,13 +222,17 @@ function drawRoute(seed: number, isRacy: boolean): GeneratedRoute {
   };
   // Digits would look like an id.
   const name = `${isRacy ? "racy" : "safe"}_${String(seed).replace(/\d/g, (digit) => "abcdefghij".charAt(Number(digit)))}`;
-  const { read = "", refuse = "false", next, write = "", intact, sides } = pick(PATTERNS);
+  const pattern = pick(PATTERNS);
+  const { read = "", refuse = "false", next, intact, sides } = pattern;
   const [encode, decode] = pick(ENCODINGS);
   const shape = pick({ oneRoute: "one", oneRequest: "single", twoRoutes: "two", queue: "queue" });
   const isQueued = shape === "queue";
   const [content, draw, expiry, response] = [pick(CONTENTS), pick(DRAWS), pick(EXPIRIES), pick(RESPONSES)];
   const [retry, middleware, cache] = [pick(isQueued ? QUEUE_RETRIES : RETRIES), pick(MIDDLEWARE), pick(CACHES)];
   const timing = isQueued || prng.float() < 0.4 ? TIMINGS.awaited : pick(TIMINGS);
+  // Without a response to show it, a key that is created twice is just what the later request alone would store.
+  const isUnseen = pattern === PATTERNS.unique && timing !== TIMINGS.awaited;
+  const write = isUnseen ? ".set([NAME, 'account', crypto.randomUUID()], 1)" : (pattern.write ?? "");
   const pause = choices.includes("timerBeforeCommit") ? "await new Promise((done) => setTimeout(done, 5));" : "";
   const isShared = !isQueued && pick({ ownLoop: false, ownLoopToo: false, sharedRetry: true });
   const ownKey = `[NAME, ${sides === "keys" ? "side" : "'left'"}]`;
