@@ -1,15 +1,15 @@
 // What the order of a run's KV calls shows by itself, whatever their values.
-import { conflicts } from "../model/footprint.ts";
-import { hasEnqueued, type Step } from "../run/trace.ts";
+import { conflicts, type Footprint } from "../model/footprint.ts";
+import { attemptedMutationsOf, hasEnqueued, type Step } from "../run/trace.ts";
 
 /** Conflict serializability: the actors can be ordered so that each call sees the same writes as when they run one at a time. */
 export function isSerializable(steps: readonly Step[]): boolean {
   const successors = new Map(steps.map(({ task }) => [task.actor, new Set<string>()]));
   for (const [at, later] of steps.entries()) {
-    const { actor, action, footprint } = later.task;
+    const { actor, action } = later.task;
     for (const earlier of steps.slice(0, at).filter(({ task }) => task.actor !== actor)) {
       const mayHaveSent = action.kind === "start" && action.message !== undefined && hasEnqueued(earlier);
-      if (mayHaveSent || conflicts(earlier.task.footprint, footprint)) {
+      if (mayHaveSent || !commute(earlier, later)) {
         successors.get(earlier.task.actor)?.add(actor);
       }
     }
@@ -24,6 +24,15 @@ export function isSerializable(steps: readonly Step[]): boolean {
     }
   }
   return successors.size === 0;
+}
+
+/** Two sums commute, as those of a request counter do. */
+function commute(one: Step, other: Step): boolean {
+  const withoutSums = (step: Step): Footprint => {
+    const { reads, writes } = step.task.footprint;
+    return { reads, writes: writes.filter((_, i) => attemptedMutationsOf(step)[i]?.kind !== "sum") };
+  };
+  return !conflicts(withoutSums(one), other.task.footprint) && !conflicts(one.task.footprint, withoutSums(other));
 }
 
 /** Whether one actor had two conflicting calls in flight together. @param steps of the whole run */

@@ -108,7 +108,7 @@ function withPinning(subject: Subject, pinning: Pinning): Subject {
 }
 
 /** In any order, since a random pause may end earlier or later. */
-function callsOf({ steps }: ActionsRun): string {
+export function callsOf({ steps }: ActionsRun): string {
   return steps
     .flatMap(({ task, outcome }) => (outcome === undefined ? [] : `${task.id} ${outcome.kind}`))
     .sort()

@@ -34,6 +34,7 @@ export type RunActions = (
     readonly hasCallSites?: boolean;
     readonly isPerturbed?: boolean;
     readonly pinning?: RunOptions["pinning"];
+    readonly randomVariant?: RunOptions["randomVariant"];
     readonly planned?: RunOptions["planned"];
   },
 ) => Promise<ActionsRun>;

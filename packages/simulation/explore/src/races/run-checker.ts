@@ -5,7 +5,7 @@
 // and the order of KV calls can be its cause.
 import { LOST_SIZE_FRACTION } from "../limits.ts";
 import { covers, keyId } from "../model/footprint.ts";
-import { diagnose, isOverwrite, mutationsOf, uncheckedReads } from "../report/diagnose.ts";
+import { diagnose, isOverwrite, mutationsOf, replacedReads, uncheckedReads } from "../report/diagnose.ts";
 import { formatKey } from "../report/format-trace.ts";
 import { collectionOf, withHiddenValues } from "../report/format-value.ts";
 import { scheduleOf } from "../run/trace.ts";
@@ -26,8 +26,9 @@ export interface Violation extends Classification {
 /** Describes a run whose schedule is known to be wrong. */
 type Describe = (run: ActionsRun) => Promise<Violation>;
 
+const WHOLLY_MASKED = /^<[^<>]*>$/;
 const CAUSED_BY_MEMORY =
-  "the outcome differs from every serial order, although the KV calls are in such an order. The two may share state in memory";
+  "the outcome differs from every serial order, although the KV calls are in such an order. The two may depend on a timer, or share state in memory";
 
 export class RunChecker {
   /** The runs to check must come from this subject. */
@@ -102,7 +103,7 @@ export class RunChecker {
     if (isEqualMasked || (mayHaveRedrawn && similar?.text !== undefined)) {
       return await this.#decideByCalls(run, similar?.text ?? masked, similar?.repetition ?? { run, serial });
     }
-    return await this.#confirm(run, { run, serial }, { text: masked, ...references });
+    return await this.#confirm(run, { run, serial }, { text: masked, ...references }, pinned);
   }
 
   /** For a run that differed from every serial order in one comparison. */
@@ -110,10 +111,15 @@ export class RunChecker {
     run: ActionsRun,
     repetition: Repetition,
     first: { readonly text: OutcomeText } & Omit<References, "runs">,
+    pinned?: PinnedComparison,
   ): Promise<Describe | undefined> {
     const sampled = await this.#sample(repetition);
     if (sampled.kind === "similar") {
-      return await this.#decideByCalls(run, sampled.text, undefined);
+      // Pinned values leave less hidden.
+      const similar = pinned?.kind === "similar" && pinned.text !== undefined ? pinned : undefined;
+      return pinned?.kind === "serial"
+        ? undefined
+        : await this.#decideByCalls(run, similar?.text ?? sampled.text, similar?.repetition);
     }
     const difference = sampled.kind === "different" ? sampled : first;
     if (hasSerialCalls(run) || this.#causedByMemory.has(keyOf(difference.text))) {
@@ -134,16 +140,26 @@ export class RunChecker {
     repetition: Repetition | undefined,
   ): Promise<Describe | undefined> {
     const { runs } = this.serial;
-    const isHidden = (key: Uint8Array): boolean =>
-      hasMask(masked.data.find(isLineOf(key)) ?? valuesOfCollection(masked, key));
-    const hidden = keysAtRisk(run, runs).filter(isHidden);
-    const [key] = hidden;
-    if (key === undefined) {
+    const maskedValueOf = (key: Uint8Array): string =>
+      masked.data.find(isLineOf(key))?.replace(/^.*?\] = /, "") ?? valuesOfCollection(masked, key);
+    const isHidden = (key: Uint8Array): boolean => hasMask(masked.data.find(isLineOf(key)) ?? maskedValueOf(key));
+    const unchecked = keysAtRisk(run, runs).filter(isHidden);
+    // Reading a key again before a checked commit is common, and wrong only if the first read was used.
+    const reread = replacedReads(run.steps).flatMap(({ commit, hasFailedCheck }) =>
+      hasFailedCheck
+        ? []
+        : mutationsOf(commit).flatMap(({ mutation }) =>
+            mutation.kind === "set" && isHidden(mutation.key) ? [mutation.key] : [],
+          ),
+    );
+    if (unchecked.length + reread.length === 0) {
       return undefined;
     }
     const hasShrunk = (key: Uint8Array): boolean =>
       runs.every((other) => (sizesOf(run, key).at(-1) ?? 0) <= LOST_SIZE_FRACTION * (sizesOf(other, key).at(-1) ?? 0));
-    if (hidden.some(hasShrunk)) {
+    if (
+      [...unchecked, ...reread.filter((key) => runs.every((other) => sizesOf(other, key).length > 0))].some(hasShrunk)
+    ) {
       return async ({ steps }) => ({
         kind: "race",
         diagnoses: [diagnose(steps)],
@@ -157,13 +173,17 @@ export class RunChecker {
     if (sampled?.kind === "different") {
       return this.#describer(sampled.text, sampled);
     }
+    const key = unchecked[0] ?? reread.find((it) => WHOLLY_MASKED.test(maskedValueOf(it)));
+    if (key === undefined) {
+      return undefined;
+    }
     const name = withHiddenValues(this.subject.hide, () => formatKey(key));
     this.inconclusiveReason ??= `${name} is written without a check of what was read, and its value cannot be compared because it differs in every run. Commit with atomic().check(entry)`;
     return undefined;
   }
 
   async #sample({ run, serial }: Repetition): Promise<SampledComparison> {
-    const sampled = this.#sampled.get(serial) ?? new SampledOutcomes(serial);
+    const sampled = this.#sampled.get(serial) ?? new SampledOutcomes(serial, await this.serial.isUncontrolled());
     this.#sampled.set(serial, sampled);
     return await sampled.compare(run);
   }
@@ -187,11 +207,9 @@ export class RunChecker {
   }
 }
 
-/** Whether KV answered every call as in some serial order. While an actor sleeps, the time may be what changes an outcome. */
+/** Whether KV answered every call as in some serial order. */
 function hasSerialCalls(run: ActionsRun): boolean {
-  const steps = run.steps.slice(run.firstActionStep);
-  const hasSlept = steps.some(({ task }) => task.action.kind === "time" && !task.isLate);
-  return !hasDeviation(run) && !hasSlept && !hasParallelConflict(run.steps) && isSerializable(steps);
+  return !hasDeviation(run) && !hasParallelConflict(run.steps) && isSerializable(run.steps.slice(run.firstActionStep));
 }
 
 function hasRetry({ steps }: ActionsRun): boolean {

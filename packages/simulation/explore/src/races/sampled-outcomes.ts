@@ -8,6 +8,7 @@ import type { Mode } from "../run/scheduler.ts";
 import { follow, type Schedule, scheduleOf } from "../run/trace.ts";
 import type { References } from "./classify-run.ts";
 import { factsOf, maskOutcome, type OutcomeText, type RunOutcome } from "./outcome.ts";
+import { callsOf } from "./pinned-outcomes.ts";
 import type { ActionsRun } from "./run-actions.ts";
 import { exactText, keyOf, type SerialOutcomes, type Subject } from "./serial-outcomes.ts";
 
@@ -20,13 +21,16 @@ export type SampledComparison =
 
 export class SampledOutcomes {
   readonly #subject: Subject;
+  readonly #isUncontrolled: boolean;
   /** One for each serial order. */
   readonly #serial: readonly Samples[];
   /** The unmasked outcomes that were found to be repeatable. */
   readonly #repeatable = new Set<string>();
   #alone: (readonly OutcomeText[])[] | undefined;
 
-  constructor({ subject, runs }: SerialOutcomes) {
+  /** @param isUncontrolled memory is already known to have an effect */
+  constructor({ subject, runs }: SerialOutcomes, isUncontrolled: boolean) {
+    this.#isUncontrolled = isUncontrolled;
     this.#subject = subject;
     const byOrder = new Map(runs.map((run) => [scheduleOf(run).join(), run]));
     this.#serial = [...byOrder.values()].map((run) => new Samples(subject, "serial", run));
@@ -38,7 +42,8 @@ export class SampledOutcomes {
     const own = new Samples(this.#subject, "concurrent", run);
     const all = [own, ...this.#serial];
     const isRepeatable =
-      this.#repeatable.has(exact) || (await fill(all, REPEATABLE_SAMPLES)).every((it) => it.isUniform);
+      !this.#isUncontrolled &&
+      (this.#repeatable.has(exact) || (await fill(all, REPEATABLE_SAMPLES)).every((it) => it.isUniform));
     if (isRepeatable) {
       this.#repeatable.add(exact);
       return { kind: "repeatable" };
@@ -92,6 +97,7 @@ class Samples {
   /** In how many outcomes each fact holds, and its distinct counts in them. */
   readonly #facts = new Map<string, { outcomes: number; readonly counts: Set<number> }>();
   #finished = 0;
+  #calls: string | undefined;
 
   /** @param first absent: the default schedule */
   constructor(subject: Subject, mode: Mode, first?: ActionsRun) {
@@ -112,7 +118,10 @@ class Samples {
     const { runActions, actions } = this.#subject;
     const isPerturbed = this.count >= REPEATABLE_SAMPLES && this.count % 2 === 1;
     const createChooser = (): ReturnType<typeof follow> => follow(this.#schedule);
-    this.#record(await runActions(actions, { mode: this.#mode, createChooser, isPerturbed }), isPerturbed);
+    // With the same random values, a shuffle in place would cycle through a few orders.
+    const randomVariant = this.count >= REPEATABLE_SAMPLES ? this.count : undefined;
+    const run = await runActions(actions, { mode: this.#mode, createChooser, isPerturbed, randomVariant });
+    this.#record(run, randomVariant !== undefined);
   }
 
   /** Whether a fact always holds here, and there never, or always with another count. */
@@ -135,9 +144,14 @@ class Samples {
     return maskOutcome(mustExist(first, "an outcome"), others, false);
   }
 
-  #record(run: ActionsRun, isPerturbed: boolean): void {
+  /** @param isVaried it had other random values, which may have led to other calls. It then shows nothing about this schedule */
+  #record(run: ActionsRun, isVaried: boolean): void {
     this.count++;
-    if (!isPerturbed) {
+    this.#calls ??= callsOf(run);
+    if (isVaried && callsOf(run) !== this.#calls) {
+      return;
+    }
+    if (!isVaried) {
       this.#texts.add(keyOf(exactText(run)));
     }
     if (run.outcome !== undefined) {

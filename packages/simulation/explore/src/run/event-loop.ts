@@ -92,6 +92,13 @@ export class EventLoop {
     this.#wake?.();
   }
 
+  /** Call when an actor continues after the end of its run. A busy machine has made a wait too short, so later runs wait again. */
+  onMissed(actor: Actor): void {
+    if (actor.status === "finished" && this.#waits.positions.get(actor.waitPosition) === false) {
+      this.#waits.positions.set(actor.waitPosition, true);
+    }
+  }
+
   wake(): void {
     this.#wake?.();
   }

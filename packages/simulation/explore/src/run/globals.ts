@@ -33,6 +33,9 @@ export function replaceGlobals(ended: AbortSignal): void {
   replaceInActors(Math, "random", ended, (caller) => {
     const { run, actor } = caller;
     const prng = pinningOf(caller) === undefined ? actor.random("math") : actor.pinnedRandom(captureStack()());
+    for (let i = 0; actor.origin !== undefined && i < (run.options.randomVariant ?? 0); i++) {
+      prng.float();
+    }
     const value = prng.float() + prng.float() / 2 ** 32;
     return run.options.isPerturbed ? (value + RANDOM_PERTURBATION) % 1 : value;
   });

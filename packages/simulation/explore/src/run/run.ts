@@ -39,6 +39,8 @@ export interface RunOptions {
   /** Shifts the clock and the random values, to find out which results depend on them. */
   readonly isPerturbed?: boolean | undefined;
   readonly pinning?: Pinning | undefined;
+  /** Gives the actors other values of Math.random(), whether or not they are pinned. */
+  readonly randomVariant?: number | undefined;
   /** The actors are recorded HTTP requests to a real server in this thread. */
   readonly isReplay?: boolean | undefined;
   readonly planned?: PlannedDeviation | undefined;
@@ -450,6 +452,7 @@ export class Run {
   #caller(event: string): Actor | undefined {
     const { run, actor } = currentContext() ?? { run: this, actor: this.#module };
     if (run !== this || this.isOver || actor.status === "crashed") {
+      run.eventLoop.onMissed(actor);
       return undefined;
     }
     this.eventLoop.onProgress(actor, event);

@@ -99,6 +99,7 @@ async function execute(
     isReplay,
     planned,
     hasLateWork,
+    randomVariant,
   }: Parameters<Execute>[1],
   setRoute: ReturnType<typeof interceptOpenKv>,
   cache: SnapshotCache<Snapshot>,
@@ -116,6 +117,7 @@ async function execute(
       isReplay,
       planned,
       hasLateWork,
+      randomVariant,
     });
     const ended = new AbortController();
     setRoute({ open: (database) => openKvIn(run, database), ended: ended.signal });
