@@ -4,6 +4,7 @@ import type { Kv } from "@kvorum/sdk";
 import { findRaces, formatRaceReport } from "kvorum/testing";
 import { expect, test } from "vitest";
 import { type Application, record, replay } from "../races/replayed-application.ts";
+import { wait } from "../races/specimen.ts";
 
 async function count(kv: Kv): Promise<void> {
   const { value } = await kv.get<number>(["clicks"]);
@@ -24,8 +25,7 @@ function shortener(start: (kv: Kv) => Promise<unknown>) {
   return { application, settled: async () => await late };
 }
 
-const after = (delayMs: number, work: () => Promise<unknown>): Promise<unknown> =>
-  new Promise((resolve) => setTimeout(() => resolve(work()), delayMs));
+const after = (delayMs: number, work: () => Promise<unknown>): Promise<unknown> => wait(delayMs).then(work);
 const PAIRS_ONLY = { isPairsOnly: true, runs: 12 };
 const LOST_CLICK = [{ ids: ["lost-update:POST /open:clicks"] }];
 

@@ -6,7 +6,6 @@ import type { SentRequest } from "@kvorum/hook/replay";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { KvCall } from "@kvorum/sdk";
 import {
-  CALL_DELAY_MS_MAX,
   CLOCK_SHIFT_MS,
   IMMEDIATE_CALLS_MAX,
   LATE_TIMER_DELAY_MS_MAX,
@@ -25,7 +24,8 @@ import { EventLoop, type RealWaits } from "./event-loop.ts";
 import { CLOSED, type Fault, Gateway, type PlannedDeviation } from "./gateway.ts";
 import { type Mode, type PendingTask, Scheduler } from "./scheduler.ts";
 import { captureStack } from "./stacks.ts";
-import type { Action, Chooser, Deferral, Failure, Trace } from "./trace.ts";
+import { firingAtMs, mayFire, type Timer } from "./timer.ts";
+import type { Action, Chooser, Failure, Trace } from "./trace.ts";
 
 export interface RunOptions {
   readonly chooser: Chooser;
@@ -59,16 +59,6 @@ export interface Pinning {
 export interface Context {
   readonly run: Run;
   readonly actor: Actor;
-}
-
-interface Timer {
-  readonly id: string;
-  readonly actor: Actor;
-  readonly atMs: number;
-  readonly delayMs: number;
-  /** Of what it starts, if it fires after the response. */
-  readonly deferral: Deferral;
-  readonly callback: () => void;
 }
 
 /** An active together(). */
@@ -487,16 +477,6 @@ export class Run {
       this.eventLoop.wake();
     }
   }
-}
-
-function mayFire({ actor, delayMs }: Timer): boolean {
-  const isWithinLimits = delayMs <= LATE_TIMER_DELAY_MS_MAX && actor.lateTimers < LATE_TIMERS_MAX;
-  return actor.status !== "crashed" && (actor.isLive || !actor.hasResponded || isWithinLimits);
-}
-
-/** After a response, a long delay is cut to just more than a call may take. Otherwise the records of a race could expire meanwhile. */
-function firingAtMs({ actor, atMs, delayMs }: Timer): number {
-  return actor.hasResponded ? Math.min(atMs, atMs - delayMs + CALL_DELAY_MS_MAX + 1) : atMs;
 }
 
 function notAwaited(): KvorumError {
