@@ -77,11 +77,18 @@ export async function checkPair(given: Subject, { onAnomaly, shouldStop }: PairL
     const describeAs = (shown: ActionsRun, it: Diagnosis, effect: Pick<Classification, "kind" | "harm">): Anomaly =>
       withHiddenValues(subject.hide, () => describe(shown, effect, it, serial.runs, subject));
     const anomaly = describeAs(smallest, last, { kind: found.kind, harm });
-    const schedule = found.kind === "race" && !found.isConfirmed ? scheduleWithoutRetry(smallest) : undefined;
+    const schedule =
+      found.kind === "race" && !found.isConfirmed && last.released === undefined
+        ? scheduleAroundRead(smallest)
+        : undefined;
     const direct = schedule && (await program(() => follow(schedule), true));
     const violation = direct && (await checker.findViolation(direct));
     const [decision] = violation?.kind === "race" ? violation.diagnoses : [];
-    if (direct === undefined || violation === undefined || decision?.released === undefined) {
+    if (
+      direct === undefined ||
+      violation === undefined ||
+      (decision?.cause !== "unchecked-read" && decision?.cause !== "phantom")
+    ) {
       return anomaly;
     }
     const { releasedIds, ...blamed } = describeAs(direct, decision, violation);
@@ -122,15 +129,26 @@ export async function checkPair(given: Subject, { onAnomaly, shouldStop }: PairL
 }
 
 /**
- * If an actor retried after a read that it had made before its retry loop, either may be the mistake. In this schedule the other actor
- * runs right after that read, so no retry is needed.
+ * If an actor made a read before its retry loop, the retry or a harmless overwrite elsewhere may be blamed in place of that read. In this
+ * schedule the actor runs alone until that read, and the other one right after it.
  */
-function scheduleWithoutRetry(run: ActionsRun): Schedule | undefined {
-  const { read, write } = replacedReads(run.steps).find(({ hasFailedCheck }) => hasFailedCheck) ?? {};
-  const readAt = read === undefined ? -1 : run.steps.indexOf(read);
-  const next = run.steps.slice(readAt).find(({ task }) => task.actor === write?.task.actor);
-  const choices = run.choices.filter(({ step }) => step <= readAt);
-  return read && next && [...scheduleOf({ ...run, choices }), `${read.task.id}>${next.task.id}`];
+function scheduleAroundRead(run: ActionsRun): Schedule | undefined {
+  const [{ read, write } = {}] = replacedReads(run.steps);
+  if (read === undefined || write === undefined) {
+    return undefined;
+  }
+  const [reader, writer] = [read.task.actor, write.task.actor];
+  const readAt = run.steps.indexOf(read);
+  // A queue handler exists only after the steps that led to it.
+  const isAlone = run.actors.includes(reader) && run.actors.includes(writer);
+  const start = run.choices
+    .find(({ step }) => step === run.firstActionStep)
+    ?.options.find(({ task }) => task?.actor === reader);
+  const before = isAlone
+    ? [start?.id ?? ""]
+    : scheduleOf({ ...run, choices: run.choices.filter(({ step }) => step <= readAt) });
+  const next = run.steps.slice(isAlone ? 0 : readAt).find(({ task }) => task.actor === writer);
+  return next && [...before, `${read.task.id}>${next.task.id}`];
 }
 
 /** Identifies a mistake across the schedules of a pair, without call sites, which most runs do not capture. */
