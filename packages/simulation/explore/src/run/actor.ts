@@ -33,7 +33,7 @@ export class Actor {
   lateTimers = 0;
   /** Of the task that it is reacting to. Its next tasks inherit it. */
   deferral: Deferral | undefined;
-  /** Tells the answers to one call apart. */
+  /** Identifies its last call by a key, and the answer. */
   lastAnswer = "";
   onCrash: (() => void) | undefined;
   /** Its tasks that the scheduler has not yet performed. */

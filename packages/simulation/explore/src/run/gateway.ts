@@ -225,7 +225,7 @@ export class Gateway {
     return chosen?.kind;
   }
 
-  #answer({ actor, answer }: Request, outcome: Outcome): void {
+  #answer({ actor, operation, answer }: Request, outcome: Outcome): void {
     if (outcome.kind === "committed") {
       this.#writers[partsOfVersionstamp(outcome.versionstamp).index] = {
         aheadMs: actor.aheadMs++,
@@ -236,7 +236,9 @@ export class Gateway {
       actor.pinnedDraws = 0;
     }
     actor.pinnedDrawsByStack.clear();
-    actor.lastAnswer = outcome.kind;
+    // The number of its calls does not identify one, since a cache may save some.
+    const { reads, writes } = footprintOf(operation);
+    actor.lastAnswer = `${outcome.kind} ${writes[0] ?? reads[0]?.[0]}`;
     for (const entries of outcome.kind === "read" ? outcome.ranges : []) {
       for (const entry of entries) {
         this.observe(actor, entry);
