@@ -6,7 +6,7 @@ import { afterAll, expect, test } from "vitest";
 import { breaksOnDeno, loadRoute, twinsOf, type Verdict, verdictOf } from "../races/generated-routes.ts";
 import { type Application, record, replay } from "../races/replayed-application.ts";
 
-const [first = 1, last = first] = (process.env.KVORUM_ROUTE_SEEDS ?? "1..4").split("..").map(Number);
+const [first = 1, last = first] = (process.env.KVORUM_ROUTE_SEEDS ?? "2..5").split("..").map(Number);
 const routes = Array.from({ length: last - first + 1 }, (_, i) => twinsOf(first + i)).flat();
 const directory = mkdtempSync(join(tmpdir(), "kvorum-routes-"));
 
