@@ -1,4 +1,5 @@
 // Durable writes of files and directory entries.
+import { closeSync, fdatasyncSync, openSync } from "node:fs";
 import { open, rename } from "node:fs/promises";
 import { dirname } from "node:path";
 import { syncDirectory } from "@kvorum/runtime/platform";
@@ -27,5 +28,15 @@ export async function syncFile(path: string): Promise<void> {
     await file.datasync();
   } finally {
     await file.close();
+  }
+}
+
+/** The same for a process that is exiting, and so cannot wait for a promise. */
+export function syncFileNow(path: string): void {
+  const file = openSync(path, "r+");
+  try {
+    fdatasyncSync(file);
+  } finally {
+    closeSync(file);
   }
 }

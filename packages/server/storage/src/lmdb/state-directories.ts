@@ -13,6 +13,7 @@ import { constants, copyFile, mkdir, readdir, readFile, rm, writeFile } from "no
 import { basename, join } from "node:path";
 import { assert, codeOf, KvorumError } from "@kvorum/base";
 import { isThisBoot, readBootId, readVolumeId, syncDirectory } from "@kvorum/runtime/platform";
+import { diskErrorFrom } from "../disk/disk-error.ts";
 import { replaceFile, syncFile } from "../disk/synced-file.ts";
 import { DamagedStates } from "./damaged-states.ts";
 import { DATA_FILE, isCutShort } from "./data-file.ts";
@@ -123,10 +124,14 @@ export class StateDirectories {
   /** Needs no flush: a power failure rolls the state back unless the lock has left the same directory, which happens later. */
   setIncomplete(isIncomplete: boolean): void {
     const path = join(this.#directory, INCOMPLETE_FILE);
-    if (isIncomplete) {
-      writeFileSync(path, "");
-    } else {
-      rmSync(path, { force: true });
+    try {
+      if (isIncomplete) {
+        writeFileSync(path, "");
+      } else {
+        rmSync(path, { force: true });
+      }
+    } catch (error) {
+      throw diskErrorFrom(error, { attempt: "mark the state as complete or incomplete", directory: this.#directory });
     }
   }
 

@@ -4,7 +4,6 @@
 // Reads share LMDB's read transaction for the current event loop iteration, which only this store's commits renew.
 // `read` and `transact` are synchronous and never nest, so each `read` sees one snapshot.
 
-import { closeSync, fdatasyncSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { assert, KvorumError, successorOf } from "@kvorum/base";
 import type { StateReader, StateTable, StateWriter } from "@kvorum/kv";
@@ -19,6 +18,7 @@ import {
 import { realTime } from "@kvorum/runtime";
 import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { diskErrorFrom } from "../disk/disk-error.ts";
+import { syncFileNow } from "../disk/synced-file.ts";
 import {
   FROZEN_BYTES_MAX,
   JOINED_MS_MAX,
@@ -130,11 +130,7 @@ export class LmdbStateStore implements StateStore {
     this.#status.assertUsable();
     // A killed process loses what is not committed, so the mark stays while a full disk holds changes back.
     this.#commit();
-    try {
-      this.#directories.setIncomplete(isIncomplete || this.#environment.isHeld);
-    } catch (error) {
-      throw this.#fail(error, "mark the state as complete or incomplete");
-    }
+    this.#directories.setIncomplete(isIncomplete || this.#environment.isHeld);
   }
 
   get usage(): StateUsage {
@@ -230,12 +226,7 @@ export class LmdbStateStore implements StateStore {
   /** Flushes committed changes, for a process that is exiting. @throws if the store has failed or the flush fails */
   flushSync(): void {
     this.#status.assertUsable();
-    const file = openSync(join(this.#environment.directory, DATA_FILE), "r+");
-    try {
-      fdatasyncSync(file);
-    } finally {
-      closeSync(file);
-    }
+    syncFileNow(join(this.#environment.directory, DATA_FILE));
   }
 
   close(): Promise<void> {
