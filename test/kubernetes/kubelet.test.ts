@@ -110,7 +110,13 @@ test("rolling update: the leader transfers leadership, and every write succeeds 
 });
 
 test("volumes: after all pods are deleted at once, the cluster recovers its data", async () => {
-  await cluster.kubectl("delete pods -A -l app.kubernetes.io/name=kvorum");
+  const pods = "pods -A -l app.kubernetes.io/name=kvorum";
+  const listIds = async () => (await cluster.kubectl(`get ${pods} -o jsonpath={.items[*].metadata.uid}`)).split(" ");
+  const deleted = await listIds();
+  // The wait of kubectl 1.34 can hang on a pod that is created again under its name (kubernetes/kubernetes#135562).
+  await cluster.kubectl(`delete ${pods} --wait=false`);
+  const countNew = async () => (await listIds()).filter((id) => !deleted.includes(id)).length;
+  await expect.poll(countNew, { interval: 1_000, timeout: 120_000 }).toBe(DATACENTERS.length);
   await Promise.all(REGIONS.map(({ region }) => rolledOut(region)));
   expect(await ask('get ["user"]')).toMatchObject({ value: "Ada" });
 });
