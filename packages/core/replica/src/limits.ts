@@ -86,6 +86,15 @@ export const TRANSFER_WINDOW_BYTES_MIN = 8 * 1024;
 export const TRANSFER_BURST_BYTES = 4 * 1024 * 1024;
 /** A window may queue for this long beyond a round trip, in ms: twice the longest wait for a credit. */
 export const TRANSFER_QUEUE_MS = 200;
+/**
+ * A new subscription does not use the burst window for this long, in ms. After a fault every learner of a region pulls over the WAN, and
+ * by then only the relay does.
+ */
+export const TRANSFER_BURST_DELAY_MS = 3_000;
+/** A longer first round trip, in ms, may have waited behind another transfer: the matrix's longest (0.4 s) and the wait for a credit. */
+export const TRANSFER_USUAL_RTT_MS_MAX = 500;
+/** The window then stays small for this many round trips: a former source sends during the first, and its queue empties during the second. */
+export const TRANSFER_DOUBTFUL_ROUND_TRIPS = 3;
 /** After a link was full, its source does not use the burst window for this long, in ms. */
 export const CONGESTION_MEMORY_MS = 30_000;
 /**

@@ -15,7 +15,32 @@ test.for([
   if (isDrained) {
     window.drained(createInstantMs(600));
   }
-  window.sent(3, 50_000, createInstantMs(1_000));
-  window.acknowledged(3, createInstantMs(3_000));
+  window.sent(3, 50_000, createInstantMs(10_000));
+  window.acknowledged(3, createInstantMs(12_000));
   expect(window.sizeBytes).toBe(sizeBytes);
+});
+
+test("transfer window: a new sender that keeps up gets the burst window after three seconds", () => {
+  const window = new TransferWindow();
+  const sizes = [5_000, 7_900, 8_000].map((atMs) => {
+    window.drained(createInstantMs(atMs));
+    return window.sizeBytes;
+  });
+  expect(sizes).toEqual([16_384, 16_384, 4_194_304]);
+});
+
+test.for([
+  ["grows at once on a usual round trip", [200, 200], [48_000, 48_000]],
+  ["stays small until another transfer's queue has emptied", [2_000, 2_000, 200], [16_384, 16_384, 48_000]],
+  ["believes the third long round trip", [2_000, 2_000, 2_000], [16_384, 16_384, 33_600]],
+] as const)("transfer window: a new window %s", ([, roundTripsMs, expected]) => {
+  const window = new TransferWindow();
+  let nowMs = 0;
+  const sizes = roundTripsMs.map((rttMs, position) => {
+    window.sent(position, 16_000, createInstantMs(nowMs));
+    nowMs += rttMs;
+    window.acknowledged(position, createInstantMs(nowMs));
+    return window.sizeBytes;
+  });
+  expect(sizes).toEqual(expected);
 });

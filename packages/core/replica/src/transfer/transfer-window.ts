@@ -4,11 +4,17 @@
 // Each acknowledgement measures a rate: the bytes that were in flight with a message, over its round trip. The window is what that
 // rate delivers in a target time of about two unloaded round trips. So it more than doubles per round trip until a queue forms, and
 // then stays. A sender with little to send measures less than the link can do, so only a late acknowledgement shrinks it.
+//
+// A transfer usually starts after a fault, while others to the same region start or end. So it trusts neither an empty link nor a
+// long round trip at first.
 import type { InstantMs } from "@kvorum/base";
 import {
   CONGESTION_MEMORY_MS,
   TRANSFER_BURST_BYTES,
+  TRANSFER_BURST_DELAY_MS,
+  TRANSFER_DOUBTFUL_ROUND_TRIPS,
   TRANSFER_QUEUE_MS,
+  TRANSFER_USUAL_RTT_MS_MAX,
   TRANSFER_WINDOW_BYTES_FIRST,
   TRANSFER_WINDOW_BYTES_MAX,
   TRANSFER_WINDOW_BYTES_MIN,
@@ -31,6 +37,7 @@ export class TransferWindow {
   #inFlightBytes = 0;
   #unloadedRttMs = Number.POSITIVE_INFINITY;
   #congestedAtMs = Number.NEGATIVE_INFINITY;
+  #startedAtMs = Number.POSITIVE_INFINITY;
   #retriedUpTo = -1;
   #isDrained = false;
 
@@ -50,6 +57,7 @@ export class TransferWindow {
     const isUnloaded =
       (this.#isDrained && this.#inFlight.length === 0) || this.#sizeBytes === TRANSFER_WINDOW_BYTES_MIN;
     this.#isDrained = false;
+    this.#startedAtMs = Math.min(this.#startedAtMs, now);
     this.#inFlightBytes += sizeBytes;
     this.#inFlight.push({ position, sizeBytes, sentAtMs: now, inFlightBytes: this.#inFlightBytes, isUnloaded });
   }
@@ -75,7 +83,8 @@ export class TransferWindow {
   /** The sender has nothing left. Unless the link was full of late, its next burst need not wait for the window to grow. */
   drained(now: InstantMs): void {
     this.#isDrained = true;
-    if (now - this.#congestedAtMs > CONGESTION_MEMORY_MS) {
+    this.#startedAtMs = Math.min(this.#startedAtMs, now);
+    if (now - this.#startedAtMs >= TRANSFER_BURST_DELAY_MS && now - this.#congestedAtMs > CONGESTION_MEMORY_MS) {
       this.#sizeBytes = Math.max(this.#sizeBytes, TRANSFER_BURST_BYTES);
     }
   }
@@ -85,7 +94,12 @@ export class TransferWindow {
     this.#unloadedRttMs = isUnloaded ? rttMs : Math.min(this.#unloadedRttMs, rttMs);
     const targetMs = 2 * this.#unloadedRttMs + TRANSFER_QUEUE_MS;
     const fittingBytes = (inFlightBytes * targetMs) / rttMs;
-    const wantedBytes = rttMs > targetMs ? fittingBytes : Math.max(this.#sizeBytes, fittingBytes);
+    // A larger window would add a queue of its own, and so hide the link's round trip for good.
+    const isRttDoubtful =
+      this.#unloadedRttMs > TRANSFER_USUAL_RTT_MS_MAX &&
+      now - this.#startedAtMs < TRANSFER_DOUBTFUL_ROUND_TRIPS * this.#unloadedRttMs;
+    const grownBytes = isRttDoubtful ? this.#sizeBytes : Math.max(this.#sizeBytes, fittingBytes);
+    const wantedBytes = rttMs > targetMs ? fittingBytes : grownBytes;
     this.#sizeBytes = Math.min(Math.max(wantedBytes, TRANSFER_WINDOW_BYTES_MIN), TRANSFER_WINDOW_BYTES_MAX);
     if (rttMs > (this.#unloadedRttMs + targetMs) / 2) {
       this.#congestedAtMs = now;
