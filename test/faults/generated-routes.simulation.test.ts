@@ -2,11 +2,19 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { mustExist } from "@kvorum/base";
 import { afterAll, expect, test } from "vitest";
-import { breaksOnDeno, loadRoute, twinsOf, type Verdict, verdictOf } from "../races/generated-routes.ts";
+import {
+  breaksOnDeno,
+  type GeneratedRoute,
+  loadRoute,
+  twinsOf,
+  type Verdict,
+  verdictOf,
+} from "../races/generated-routes.ts";
 import { type Application, record, replay } from "../races/replayed-application.ts";
 
-const [first = 1, last = first] = (process.env.KVORUM_ROUTE_SEEDS ?? "2..5").split("..").map(Number);
+const [first = 1, last = first] = (process.env.KVORUM_ROUTE_SEEDS ?? "1..4").split("..").map(Number);
 const routes = Array.from({ length: last - first + 1 }, (_, i) => twinsOf(first + i)).flat();
 const directory = mkdtempSync(join(tmpdir(), "kvorum-routes-"));
 
@@ -23,21 +31,7 @@ test("generated routes: no false pass or wrong line, at most 1% false races, and
     "not checked": [],
   };
   for (const route of routes) {
-    const create = loadRoute(route, directory);
-    expect(await breaksOnDeno(route, create), route.label).toBe(route.isRacy);
-    let started: ReturnType<typeof create> | undefined;
-    const application: Application = (kv) => {
-      started = create(kv);
-      const { routes, onMessage } = started;
-      void (onMessage && kv.listenQueue(async (message) => void (await onMessage(message))));
-      return routes;
-    };
-    const recording = await record(
-      application,
-      route.recorded.map((request) => request.join(" ")),
-      async () => await started?.settled(),
-    );
-    labels[verdictOf(route, await replay(application, recording, { runs: 24, isPairsOnly: true }))].push(route.label);
+    labels[await search(route)].push(route.label);
   }
   const summary = JSON.stringify({ ...labels, right: labels.right.length }, null, 2);
   await annotate(summary);
@@ -46,3 +40,32 @@ test("generated routes: no false pass or wrong line, at most 1% false races, and
   expect(labels["false race"].length, summary).toBeLessThanOrEqual(0.01 * routes.length);
   expect(labels["not checked"].length, summary).toBeLessThanOrEqual(0.05 * routes.length);
 });
+
+test.for([
+  ["finds a lost field among values that cycle in memory", 2035, true],
+  ["passes a retry beside a middleware's overwrite", 2037, false],
+  ["passes a list that a retry repeats", 2064, false],
+  ["passes a retry that draws a whole cycle of values", 2072, false],
+  ["blames the decision, and not a middleware's overwrite", 2116, true],
+] as const)("generated routes: the search %s", async ([, seed, isRacy]) => {
+  const [racy, safe] = twinsOf(seed);
+  expect(await search(mustExist(isRacy ? racy : safe, "a twin"))).toBe("right");
+});
+
+async function search(route: GeneratedRoute): Promise<Verdict> {
+  const create = loadRoute(route, directory);
+  expect(await breaksOnDeno(route, create), route.label).toBe(route.isRacy);
+  let started: ReturnType<typeof create> | undefined;
+  const application: Application = (kv) => {
+    started = create(kv);
+    const { routes, onMessage } = started;
+    void (onMessage && kv.listenQueue(async (message) => void (await onMessage(message))));
+    return routes;
+  };
+  const recording = await record(
+    application,
+    route.recorded.map((request) => request.join(" ")),
+    async () => await started?.settled(),
+  );
+  return verdictOf(route, await replay(application, recording, { runs: 24, isPairsOnly: true }));
+}

@@ -8,7 +8,7 @@ import { rowsOf, shorten } from "../report/format-trace.ts";
 import { collectionOf, formatValue, partsOfKey, subcollectionOf, withHiddenValues } from "../report/format-value.ts";
 import { findFork } from "../run/stacks.ts";
 import { follow, framesOf, hasEnqueued, type Schedule, type Step, scheduleOf, siteOf } from "../run/trace.ts";
-import { type Coverage, search, shrink } from "../search/search.ts";
+import { type Coverage, type Program, search, shrink } from "../search/search.ts";
 import { type Classification, cacheFillsOf, hasDeviation } from "./classify-run.ts";
 import { keyNameOf } from "./key-names.ts";
 import type { OutcomeText } from "./outcome.ts";
@@ -79,7 +79,7 @@ export async function checkPair(given: Subject, { onAnomaly, shouldStop }: PairL
     const anomaly = describeAs(smallest, last, { kind: found.kind, harm });
     const schedule =
       found.kind === "race" && !found.isConfirmed && last.released === undefined
-        ? scheduleAroundRead(smallest)
+        ? await scheduleAroundRead(smallest, program)
         : undefined;
     const direct = schedule && (await program(() => follow(schedule), true));
     const violation = direct && (await checker.findViolation(direct));
@@ -132,7 +132,7 @@ export async function checkPair(given: Subject, { onAnomaly, shouldStop }: PairL
  * If an actor made a read before its retry loop, the retry or a harmless overwrite elsewhere may be blamed in place of that read. In this
  * schedule the actor runs alone until that read, and the other one right after it.
  */
-function scheduleAroundRead(run: ActionsRun): Schedule | undefined {
+async function scheduleAroundRead(run: ActionsRun, program: Program<ActionsRun>): Promise<Schedule | undefined> {
   const [{ read, write } = {}] = replacedReads(run.steps);
   if (read === undefined || write === undefined) {
     return undefined;
@@ -148,7 +148,11 @@ function scheduleAroundRead(run: ActionsRun): Schedule | undefined {
     ? [start?.id ?? ""]
     : scheduleOf({ ...run, choices: run.choices.filter(({ step }) => step <= readAt) });
   const next = run.steps.slice(isAlone ? 0 : readAt).find(({ task }) => task.actor === writer);
-  return next && [...before, `${read.task.id}>${next.task.id}`];
+  // An actor that runs first may make more calls before the read, for example to fill a cache.
+  const isSameRead = (step: Step): boolean => step.task.actor === reader && `${framesOf(step)}` === `${framesOf(read)}`;
+  const { steps } = isAlone ? await program(() => follow(before), true) : run;
+  const own = steps.filter(isSameRead)[run.steps.filter(isSameRead).indexOf(read)] ?? read;
+  return next && [...before, `${own.task.id}>${next.task.id}`];
 }
 
 /** Identifies a mistake across the schedules of a pair, without call sites, which most runs do not capture. */

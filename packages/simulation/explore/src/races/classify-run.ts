@@ -2,7 +2,15 @@
 import { equalBytes } from "@kvorum/base";
 import type { Mutation } from "@kvorum/kv";
 import { keyId } from "../model/footprint.ts";
-import { type Diagnosis, diagnose, isOverwrite, lostCommits, mutationsOf, uncheckedReads } from "../report/diagnose.ts";
+import {
+  type Diagnosis,
+  diagnose,
+  isOverwrite,
+  lostCommits,
+  mutationsOf,
+  replacedReads,
+  uncheckedReads,
+} from "../report/diagnose.ts";
 import { collectionOf, decodeStored, formatValue, partsOfKey } from "../report/format-value.ts";
 import type { Step } from "../run/trace.ts";
 import type { OutcomeText } from "./outcome.ts";
@@ -122,9 +130,10 @@ function harmfulReads(run: ActionsRun, masked: OutcomeText, { runs, serial }: Re
   const isSurplus = (matches: (step: Step) => boolean): boolean =>
     runs.every(({ steps }) => steps.filter(matches).length < run.steps.filter(matches).length);
   const [storedTwice, cacheFills] = [keysStoredTwice(run), cacheFillsOf(run, runs)];
+  const reads = withoutLesserSuspects(uncheckedReads(run.steps), run.steps);
   const harmful: Mistake[] = [];
   const explained = new Set<Step | string>();
-  for (const diagnosis of uncheckedReads(run.steps)) {
+  for (const diagnosis of reads) {
     const { step, key, cause } = diagnosis;
     if (step === undefined || key === undefined || explained.has(step) || explained.has(keyId("", key))) {
       continue;
@@ -146,6 +155,21 @@ function harmfulReads(run: ActionsRun, masked: OutcomeText, { runs, serial }: Re
     }
   }
   return harmful;
+}
+
+/**
+ * A read that its actor has already used to overwrite the key, as a session's middleware does, rarely decides a later commit. It is
+ * blamed only if no other read explains such a commit.
+ */
+function withoutLesserSuspects(reads: readonly Diagnosis[], steps: readonly Step[]): readonly Diagnosis[] {
+  const isUsed = (read: Diagnosis): boolean =>
+    !isOverwrite(read) &&
+    reads.some((other) => isOverwrite(other) && other.first === read.first && other.step !== read.step);
+  const explained = [
+    ...reads.flatMap((read) => (isUsed(read) ? [] : (read.step ?? []))),
+    ...replacedReads(steps).map(({ commit }) => commit),
+  ].map(shapeOf);
+  return reads.filter((read) => !(isUsed(read) && read.step !== undefined && explained.includes(shapeOf(read.step))));
 }
 
 /** The keys that got the same value twice in a run whose statuses and messages are those of a serial order. */

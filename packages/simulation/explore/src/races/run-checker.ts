@@ -8,7 +8,7 @@ import { covers, keyId } from "../model/footprint.ts";
 import { diagnose, isOverwrite, mutationsOf, replacedReads, uncheckedReads } from "../report/diagnose.ts";
 import { formatKey } from "../report/format-trace.ts";
 import { collectionOf, withHiddenValues } from "../report/format-value.ts";
-import { scheduleOf } from "../run/trace.ts";
+import { type Step, scheduleOf } from "../run/trace.ts";
 import { hasParallelConflict, isSerializable } from "./call-order.ts";
 import { type Classification, classifyRun, HARM, hasDeviation, isLineOf, type References } from "./classify-run.ts";
 import { hasMask, type OutcomeText } from "./outcome.ts";
@@ -119,7 +119,7 @@ export class RunChecker {
       const similar = pinned?.kind === "similar" && pinned.text !== undefined ? pinned : undefined;
       return pinned?.kind === "serial"
         ? undefined
-        : await this.#decideByCalls(run, similar?.text ?? sampled.text, similar?.repetition);
+        : await this.#decideByCalls(run, similar?.text ?? sampled.text, similar?.repetition ?? sampled);
     }
     const difference = sampled.kind === "different" ? sampled : first;
     if (hasSerialCalls(run) || this.#causedByMemory.has(keyOf(difference.text))) {
@@ -132,12 +132,12 @@ export class RunChecker {
 
   /**
    * For a run that differs from a serial order only in masked values.
-   * @param repetition absent if samples have already shown no difference
+   * @param evidence what to sample, or the samples that have already shown no difference
    */
   async #decideByCalls(
     run: ActionsRun,
     masked: OutcomeText,
-    repetition: Repetition | undefined,
+    evidence: Repetition | SampledComparison,
   ): Promise<Describe | undefined> {
     const { runs } = this.serial;
     const maskedValueOf = (key: Uint8Array): string =>
@@ -157,21 +157,25 @@ export class RunChecker {
     }
     const hasShrunk = (key: Uint8Array): boolean =>
       runs.every((other) => (sizesOf(run, key).at(-1) ?? 0) <= LOST_SIZE_FRACTION * (sizesOf(other, key).at(-1) ?? 0));
+    const describeLoss: Describe = async ({ steps }) => ({
+      kind: "race",
+      diagnoses: [diagnose(steps)],
+      isConfirmed: false,
+      harm: HARM.data,
+      key: keyOf(masked),
+    });
     if (
       [...unchecked, ...reread.filter((key) => runs.every((other) => sizesOf(other, key).length > 0))].some(hasShrunk)
     ) {
-      return async ({ steps }) => ({
-        kind: "race",
-        diagnoses: [diagnose(steps)],
-        isConfirmed: false,
-        harm: HARM.data,
-        key: keyOf(masked),
-      });
+      return describeLoss;
     }
     // A mask hides a whole string, and samples only its words that vary.
-    const sampled = repetition && (await this.#sample(repetition));
-    if (sampled?.kind === "different") {
+    const sampled = "kind" in evidence ? evidence : await this.#sample(evidence);
+    if (sampled.kind === "different") {
       return this.#describer(sampled.text, sampled);
+    }
+    if (sampled.kind === "similar" && unchecked.some(sampled.hasOwnValues)) {
+      return describeLoss;
     }
     const key = unchecked[0] ?? reread.find((it) => WHOLLY_MASKED.test(maskedValueOf(it)));
     if (key === undefined) {
@@ -230,10 +234,17 @@ function keysAtRisk(run: ActionsRun, serial: readonly ActionsRun[]): readonly Ui
     if (step === undefined || isOverwrite(diagnosis)) {
       return key === undefined ? [] : [key];
     }
-    const others = steps.slice(0, steps.indexOf(step)).filter(({ task }) => task.actor !== step.task.actor);
+    const others = steps.filter(({ task }) => task.actor !== step.task.actor);
+    const isBefore = (other: Step | undefined): boolean =>
+      other !== undefined && steps.indexOf(other) < steps.indexOf(step);
+    // An actor that reads the key again for its commit, as a retry does, has not missed the write.
+    const lastReadFor = (commit: Step, id: string): Step | undefined =>
+      others
+        .slice(0, others.indexOf(commit) + 1)
+        .findLast(({ task }) => task.actor === commit.task.actor && covers(task.footprint.reads, id));
     const isMissedByOther = (id: string): boolean =>
-      others.some(({ task }) => covers(task.footprint.reads, id)) &&
-      !others.some(({ task }) => task.footprint.writes.includes(id));
+      others.some((other) => other.outcome?.kind === "committed" && isBefore(lastReadFor(other, id))) &&
+      !others.some((other) => isBefore(other) && other.task.footprint.writes.includes(id));
     return mutationsOf(step).flatMap(({ id, mutation }) => (isMissedByOther(id) ? [mutation.key] : []));
   });
   const isSurplus = (key: Uint8Array): boolean =>

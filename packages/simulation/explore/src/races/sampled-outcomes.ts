@@ -6,8 +6,8 @@ import { createPrng, mustExist } from "@kvorum/base";
 import { MEMORY_SAMPLES, REPEATABLE_SAMPLES } from "../limits.ts";
 import type { Mode } from "../run/scheduler.ts";
 import { follow, type Schedule, scheduleOf } from "../run/trace.ts";
-import type { References } from "./classify-run.ts";
-import { factsOf, maskOutcome, type OutcomeText, type RunOutcome } from "./outcome.ts";
+import { isLineOf, type References } from "./classify-run.ts";
+import { factsOf, formatOutcome, maskOutcome, type OutcomeText, type RunOutcome } from "./outcome.ts";
 import { callsOf } from "./pinned-outcomes.ts";
 import type { ActionsRun } from "./run-actions.ts";
 import { exactText, keyOf, type SerialOutcomes, type Subject } from "./serial-outcomes.ts";
@@ -16,7 +16,12 @@ export type SampledComparison =
   /** Memory has no effect, so a single comparison is valid. */
   | { readonly kind: "repeatable" }
   /** A serial order gives the outcome, apart from the values that vary. They are masked in the text. */
-  | { readonly kind: "similar"; readonly text: OutcomeText }
+  | {
+      readonly kind: "similar";
+      readonly text: OutcomeText;
+      /** Whether the key ends with one of a few values that recur, and with none of them in a serial order. */
+      readonly hasOwnValues: (key: Uint8Array) => boolean;
+    }
   | ({ readonly kind: "different"; readonly text: OutcomeText } & Omit<References, "runs">);
 
 export class SampledOutcomes {
@@ -49,15 +54,16 @@ export class SampledOutcomes {
       return { kind: "repeatable" };
     }
     await fill(all, MEMORY_SAMPLES);
-    // A counter in memory grows, so the serial orders also need a sample that is as recent as the schedule's.
-    for (const samples of this.#serial) {
+    // A counter in memory grows, so the serial orders also need a sample that is as recent as the schedule's. And a value that cycles
+    // may be in the same state in each repetition of the schedule, until another run moves it.
+    for (const samples of this.#serial.flatMap((serial) => [serial, own])) {
       if (!this.#isExplained(own)) {
         await samples.add();
       }
     }
     const text = own.masked();
     return this.#isExplained(own)
-      ? { kind: "similar", text }
+      ? { kind: "similar", text, hasOwnValues: (key) => own.hasOwnValues(key, this.#serial) }
       : { kind: "different", text, serial: this.#serial.map((it) => it.masked()), alone: () => this.#findAlone() };
   }
 
@@ -132,6 +138,13 @@ class Samples {
         ? outcomes === this.#finished
         : count !== undefined && otherCount !== undefined && count !== otherCount;
     });
+  }
+
+  hasOwnValues(key: Uint8Array, others: readonly Samples[]): boolean {
+    const linesOf = (samples: Samples): readonly (string | undefined)[] =>
+      samples.#outcomes.map((outcome) => formatOutcome(outcome).data.find(isLineOf(key)));
+    const own = new Set(linesOf(this));
+    return own.size <= this.#outcomes.length / 2 && !others.flatMap(linesOf).some((line) => own.has(line));
   }
 
   #constantCountOf(fact: string): number | undefined {
