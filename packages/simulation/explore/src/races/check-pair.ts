@@ -7,8 +7,18 @@ import { type Diagnosis, firstKeyOf, isOverwrite, refineWithSerialRuns, replaced
 import { rowsOf, shorten } from "../report/format-trace.ts";
 import { collectionOf, formatValue, partsOfKey, subcollectionOf, withHiddenValues } from "../report/format-value.ts";
 import { findFork } from "../run/stacks.ts";
-import { follow, framesOf, hasEnqueued, type Schedule, type Step, scheduleOf, siteOf } from "../run/trace.ts";
-import { type Coverage, type Program, search, shrink } from "../search/search.ts";
+import {
+  type Chooser,
+  follow,
+  framesOf,
+  hasEnqueued,
+  ownFramesOf,
+  type Step,
+  scheduleOf,
+  siteOf,
+  type Task,
+} from "../run/trace.ts";
+import { type Coverage, search, shrink } from "../search/search.ts";
 import { type Classification, cacheFillsOf, hasDeviation } from "./classify-run.ts";
 import { keyNameOf } from "./key-names.ts";
 import type { OutcomeText } from "./outcome.ts";
@@ -77,11 +87,11 @@ export async function checkPair(given: Subject, { onAnomaly, shouldStop }: PairL
     const describeAs = (shown: ActionsRun, it: Diagnosis, effect: Pick<Classification, "kind" | "harm">): Anomaly =>
       withHiddenValues(subject.hide, () => describe(shown, effect, it, serial.runs, subject));
     const anomaly = describeAs(smallest, last, { kind: found.kind, harm });
-    const schedule =
+    const createChooser =
       found.kind === "race" && !found.isConfirmed && last.released === undefined
-        ? await scheduleAroundRead(smallest, program)
+        ? interleaveAtRead(smallest)
         : undefined;
-    const direct = schedule && (await program(() => follow(schedule), true));
+    const direct = createChooser && (await program(createChooser, true));
     const violation = direct && (await checker.findViolation(direct));
     const [decision] = violation?.kind === "race" ? violation.diagnoses : [];
     if (
@@ -130,29 +140,35 @@ export async function checkPair(given: Subject, { onAnomaly, shouldStop }: PairL
 
 /**
  * If an actor made a read before its retry loop, the retry or a harmless overwrite elsewhere may be blamed in place of that read. In this
- * schedule the actor runs alone until that read, and the other one right after it.
+ * schedule the actor runs alone until that read, and then the other one runs to its end.
  */
-async function scheduleAroundRead(run: ActionsRun, program: Program<ActionsRun>): Promise<Schedule | undefined> {
+function interleaveAtRead(run: ActionsRun): (() => Chooser) | undefined {
   const [{ read, write } = {}] = replacedReads(run.steps);
   if (read === undefined || write === undefined) {
     return undefined;
   }
   const [reader, writer] = [read.task.actor, write.task.actor];
-  const readAt = run.steps.indexOf(read);
   // A queue handler exists only after the steps that led to it.
   const isAlone = run.actors.includes(reader) && run.actors.includes(writer);
-  const start = run.choices
-    .find(({ step }) => step === run.firstActionStep)
-    ?.options.find(({ task }) => task?.actor === reader);
-  const before = isAlone
-    ? [start?.id ?? ""]
-    : scheduleOf({ ...run, choices: run.choices.filter(({ step }) => step <= readAt) });
-  const next = run.steps.slice(isAlone ? 0 : readAt).find(({ task }) => task.actor === writer);
-  // An actor that runs first may make more calls before the read, for example to fill a cache.
-  const isSameRead = (step: Step): boolean => step.task.actor === reader && `${framesOf(step)}` === `${framesOf(read)}`;
-  const { steps } = isAlone ? await program(() => follow(before), true) : run;
-  const own = steps.filter(isSameRead)[run.steps.filter(isSameRead).indexOf(read)] ?? read;
-  return next && [...before, `${own.task.id}>${next.task.id}`];
+  // Not by its id: an actor that runs first may make more calls before the read, for example to fill a cache.
+  const isSameRead = (task: Task | undefined): boolean =>
+    task?.actor === reader && `${ownFramesOf({ task })}` === `${ownFramesOf(read)}`;
+  const prefer =
+    (actor: string): Chooser =>
+    (options) =>
+      Math.max(
+        0,
+        options.findIndex(({ task }) => task?.actor === actor),
+      );
+  return () => {
+    let readsLeft = run.steps.slice(0, run.steps.indexOf(read) + 1).filter(({ task }) => isSameRead(task)).length;
+    const chooseBefore = isAlone ? prefer(reader) : follow(scheduleOf(run));
+    return (options) => {
+      const chosen = (readsLeft > 0 ? chooseBefore : prefer(writer))(options);
+      readsLeft -= Number(isSameRead(options[chosen]?.task));
+      return chosen;
+    };
+  };
 }
 
 /** Identifies a mistake across the schedules of a pair, without call sites, which most runs do not capture. */

@@ -133,7 +133,7 @@ export function framesOf(step: Step): readonly string[] {
   return own;
 }
 
-export function ownFramesOf({ task: { action } }: Step): readonly string[] {
+export function ownFramesOf({ task: { action } }: Pick<Step, "task">): readonly string[] {
   return (action.kind === "call" ? action.call?.frames() : undefined) ?? [];
 }
 
