@@ -47,6 +47,8 @@ test.for([
   ["passes a list that a retry repeats", 2064, false],
   ["passes a retry that draws a whole cycle of values", 2072, false],
   ["blames the decision, and not a middleware's overwrite", 2116, true],
+  ["blames the decision if a timer precedes each commit", 3035, true],
+  ["finds an entry that a retry loses among ids from memory", 4100, true],
 ] as const)("generated routes: the search %s", async ([, seed, isRacy]) => {
   const [racy, safe] = twinsOf(seed);
   expect(await search(mustExist(isRacy ? racy : safe, "a twin"))).toBe("right");

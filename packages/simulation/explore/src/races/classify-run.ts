@@ -6,6 +6,7 @@ import {
   type Diagnosis,
   diagnose,
   isOverwrite,
+  isUsedRead,
   lostCommits,
   mutationsOf,
   replacedReads,
@@ -157,19 +158,15 @@ function harmfulReads(run: ActionsRun, masked: OutcomeText, { runs, serial }: Re
   return harmful;
 }
 
-/**
- * A read that its actor has already used to overwrite the key, as a session's middleware does, rarely decides a later commit. It is
- * blamed only if no other read explains such a commit.
- */
+/** A used read is blamed only if no other read explains such a commit. */
 function withoutLesserSuspects(reads: readonly Diagnosis[], steps: readonly Step[]): readonly Diagnosis[] {
-  const isUsed = (read: Diagnosis): boolean =>
-    !isOverwrite(read) &&
-    reads.some((other) => isOverwrite(other) && other.first === read.first && other.step !== read.step);
   const explained = [
-    ...reads.flatMap((read) => (isUsed(read) ? [] : (read.step ?? []))),
+    ...reads.flatMap((read) => (isUsedRead(read, reads) ? [] : (read.step ?? []))),
     ...replacedReads(steps).map(({ commit }) => commit),
   ].map(shapeOf);
-  return reads.filter((read) => !(isUsed(read) && read.step !== undefined && explained.includes(shapeOf(read.step))));
+  return reads.filter(
+    (read) => !(isUsedRead(read, reads) && read.step !== undefined && explained.includes(shapeOf(read.step))),
+  );
 }
 
 /** The keys that got the same value twice in a run whose statuses and messages are those of a serial order. */

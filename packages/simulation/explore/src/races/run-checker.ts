@@ -5,7 +5,15 @@
 // and the order of KV calls can be its cause.
 import { LOST_SIZE_FRACTION } from "../limits.ts";
 import { covers, keyId } from "../model/footprint.ts";
-import { diagnose, isOverwrite, mutationsOf, replacedReads, uncheckedReads } from "../report/diagnose.ts";
+import {
+  type Diagnosis,
+  diagnose,
+  isOverwrite,
+  isUsedRead,
+  mutationsOf,
+  replacedReads,
+  uncheckedReads,
+} from "../report/diagnose.ts";
 import { formatKey } from "../report/format-trace.ts";
 import { collectionOf, withHiddenValues } from "../report/format-value.ts";
 import { type Step, scheduleOf } from "../run/trace.ts";
@@ -143,16 +151,15 @@ export class RunChecker {
     const maskedValueOf = (key: Uint8Array): string =>
       masked.data.find(isLineOf(key))?.replace(/^.*?\] = /, "") ?? valuesOfCollection(masked, key);
     const isHidden = (key: Uint8Array): boolean => hasMask(masked.data.find(isLineOf(key)) ?? maskedValueOf(key));
-    const unchecked = keysAtRisk(run, runs).filter(isHidden);
+    const reads = uncheckedReads(run.steps);
+    const unused = reads.filter((read) => !isUsedRead(read, reads));
+    const unchecked = keysAtRisk(run, unused, runs).filter(isHidden);
     // Reading a key again before a checked commit is common, and wrong only if the first read was used.
-    const reread = replacedReads(run.steps).flatMap(({ commit, hasFailedCheck }) =>
-      hasFailedCheck
-        ? []
-        : mutationsOf(commit).flatMap(({ mutation }) =>
-            mutation.kind === "set" && isHidden(mutation.key) ? [mutation.key] : [],
-          ),
-    );
-    if (unchecked.length + reread.length === 0) {
+    const replaced = replacedReads(run.steps);
+    const reread = keysSetAfter(replaced.filter(({ hasFailedCheck }) => !hasFailedCheck)).filter(isHidden);
+    // Correct retries and middleware give such calls too, so only their values can show a mistake.
+    const possible = [...keysSetAfter(replaced), ...keysAtRisk(run, reads, runs)].filter(isHidden);
+    if (possible.length === 0) {
       return undefined;
     }
     const hasShrunk = (key: Uint8Array): boolean =>
@@ -165,7 +172,7 @@ export class RunChecker {
       key: keyOf(masked),
     });
     if (
-      [...unchecked, ...reread.filter((key) => runs.every((other) => sizesOf(other, key).length > 0))].some(hasShrunk)
+      [...unchecked, ...possible.filter((key) => runs.every((other) => sizesOf(other, key).length > 0))].some(hasShrunk)
     ) {
       return describeLoss;
     }
@@ -227,9 +234,13 @@ function hasRetry({ steps }: ActionsRun): boolean {
  * The keys whose values may be wrong, by the calls alone: an actor overwrote a write that it had not read, two actors each missed
  * the other's write, or a key was set more often than in any serial order.
  */
-function keysAtRisk(run: ActionsRun, serial: readonly ActionsRun[]): readonly Uint8Array[] {
+function keysAtRisk(
+  run: ActionsRun,
+  reads: readonly Diagnosis[],
+  serial: readonly ActionsRun[],
+): readonly Uint8Array[] {
   const { steps } = run;
-  const missed = uncheckedReads(steps).flatMap((diagnosis) => {
+  const missed = reads.flatMap((diagnosis) => {
     const { step, key } = diagnosis;
     if (step === undefined || isOverwrite(diagnosis)) {
       return key === undefined ? [] : [key];
@@ -251,6 +262,12 @@ function keysAtRisk(run: ActionsRun, serial: readonly ActionsRun[]): readonly Ui
     serial.every((other) => sizesOf(other, key).length > 0 && sizesOf(other, key).length < sizesOf(run, key).length);
   const written = steps.flatMap(mutationsOf).map(({ mutation }) => mutation.key);
   return [...missed, ...written.filter(isSurplus)].filter((key) => sizesOf(run, key).length > 0);
+}
+
+function keysSetAfter(reads: readonly { readonly commit: Step }[]): readonly Uint8Array[] {
+  return reads
+    .flatMap(({ commit }) => mutationsOf(commit))
+    .flatMap(({ mutation }) => (mutation.kind === "set" ? [mutation.key] : []));
 }
 
 /** In bytes, of each value that the run set. */

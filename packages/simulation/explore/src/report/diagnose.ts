@@ -206,6 +206,11 @@ export function uncheckedReads(allSteps: readonly Step[]): readonly Diagnosis[] 
   return found.sort((a, b) => Number(isOverwrite(b)) - Number(isOverwrite(a)));
 }
 
+/** Whether the actor had already used the read to overwrite its key, as a session's middleware does. It then rarely decides a later commit. */
+export function isUsedRead(read: Diagnosis, all: readonly Diagnosis[]): boolean {
+  return !isOverwrite(read) && all.some((it) => isOverwrite(it) && it.first === read.first && it.step !== read.step);
+}
+
 interface Unchecked {
   readonly read: Step;
   readonly write: Step;
