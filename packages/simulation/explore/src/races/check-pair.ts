@@ -3,7 +3,14 @@ import { mustExist } from "@kvorum/base";
 import { MISTAKE_EXAMPLES_MAX } from "../limits.ts";
 import { conflicts, keyId } from "../model/footprint.ts";
 import { describeFailure } from "../options.ts";
-import { type Diagnosis, firstKeyOf, isOverwrite, refineWithSerialRuns, replacedReads } from "../report/diagnose.ts";
+import {
+  type Diagnosis,
+  firstKeyOf,
+  isOverwrite,
+  refineWithSerialRuns,
+  replacedReads,
+  uncheckedReads,
+} from "../report/diagnose.ts";
 import { rowsOf, shorten } from "../report/format-trace.ts";
 import { collectionOf, formatValue, partsOfKey, subcollectionOf, withHiddenValues } from "../report/format-value.ts";
 import { findFork } from "../run/stacks.ts";
@@ -143,11 +150,15 @@ export async function checkPair(given: Subject, { onAnomaly, shouldStop }: PairL
  * schedule the actor runs alone until that read, and then the other one runs to its end.
  */
 function interleaveAtRead(run: ActionsRun): (() => Chooser) | undefined {
-  const [{ read, write } = {}] = replacedReads(run.steps);
-  if (read === undefined || write === undefined) {
+  const [replaced] = replacedReads(run.steps);
+  if (replaced === undefined) {
     return undefined;
   }
-  const [reader, writer] = [read.task.actor, write.task.actor];
+  // The decision may also rest on a later read, such as a list.
+  const unchecked = uncheckedReads(run.steps).flatMap(({ step, first }) => (step === replaced.commit ? [first] : []));
+  const read =
+    run.steps.slice(run.steps.indexOf(replaced.read)).findLast((it) => unchecked.includes(it)) ?? replaced.read;
+  const [reader, writer] = [read.task.actor, replaced.write.task.actor];
   // A queue handler exists only after the steps that led to it.
   const isAlone = run.actors.includes(reader) && run.actors.includes(writer);
   // Not by its id: an actor that runs first may make more calls before the read, for example to fill a cache.
