@@ -49,6 +49,7 @@ test.for([
   ["blames the decision, and not a middleware's overwrite", 2116, true],
   ["blames the decision if a timer precedes each commit", 3035, true],
   ["finds an entry that a retry loses among ids from memory", 4100, true],
+  ["blames a decision on a list", 5050, true],
 ] as const)("generated routes: the search %s", async ([, seed, isRacy]) => {
   const [racy, safe] = twinsOf(seed);
   expect(await search(mustExist(isRacy ? racy : safe, "a twin"))).toBe("right");

@@ -85,7 +85,7 @@ export class RunChecker {
     return await describe?.(run);
   }
 
-  async #check(run: ActionsRun): Promise<Describe | undefined> {
+  async #check(run: ActionsRun, hasVaried = false): Promise<Describe | undefined> {
     const { serial } = this;
     const exact = keyOf(exactText(run));
     if (serial.hasExactly(run) || this.#correct.has(exact)) {
@@ -98,7 +98,8 @@ export class RunChecker {
     }
     const isEqualMasked = references.serial.map(keyOf).includes(keyOf(masked));
     const mayHaveRedrawn = hasRetry(run);
-    const needsPinning = isEqualMasked || mayHaveRedrawn || hasDeviation(run) || (await serial.isUncontrolled());
+    const needsPinning =
+      hasVaried || isEqualMasked || mayHaveRedrawn || hasDeviation(run) || (await serial.isUncontrolled());
     const pinned: PinnedComparison | undefined = needsPinning ? await this.#pinned.compare(run) : undefined;
     if (pinned?.kind === "different") {
       return await this.#confirm(run, pinned.repetition, pinned);
@@ -122,12 +123,16 @@ export class RunChecker {
     pinned?: PinnedComparison,
   ): Promise<Describe | undefined> {
     const sampled = await this.#sample(repetition);
+    if (sampled.kind === "similar" && pinned === undefined && repetition.serial === this.serial) {
+      // One repetition can miss a value in memory that has few states.
+      return await this.#check(run, true);
+    }
     if (sampled.kind === "similar") {
       // Pinned values leave less hidden.
       const similar = pinned?.kind === "similar" && pinned.text !== undefined ? pinned : undefined;
       return pinned?.kind === "serial"
         ? undefined
-        : await this.#decideByCalls(run, similar?.text ?? sampled.text, similar?.repetition ?? sampled);
+        : await this.#decideByCalls(run, similar?.text ?? sampled.text, similar?.repetition);
     }
     const difference = sampled.kind === "different" ? sampled : first;
     if (hasSerialCalls(run) || this.#causedByMemory.has(keyOf(difference.text))) {
@@ -140,12 +145,12 @@ export class RunChecker {
 
   /**
    * For a run that differs from a serial order only in masked values.
-   * @param evidence what to sample, or the samples that have already shown no difference
+   * @param repetition absent if samples have already shown no difference
    */
   async #decideByCalls(
     run: ActionsRun,
     masked: OutcomeText,
-    evidence: Repetition | SampledComparison,
+    repetition: Repetition | undefined,
   ): Promise<Describe | undefined> {
     const { runs } = this.serial;
     const maskedValueOf = (key: Uint8Array): string =>
@@ -177,11 +182,13 @@ export class RunChecker {
       return describeLoss;
     }
     // A mask hides a whole string, and samples only its words that vary.
-    const sampled = "kind" in evidence ? evidence : await this.#sample(evidence);
-    if (sampled.kind === "different") {
+    const sampled = repetition && (await this.#sample(repetition));
+    if (sampled?.kind === "different") {
       return this.#describer(sampled.text, sampled);
     }
-    if (sampled.kind === "similar" && unchecked.some(sampled.hasOwnValues)) {
+    // Unless it is pinned, a timestamp also recurs in one schedule, and differs in the others.
+    const isPinned = repetition?.serial !== this.serial;
+    if (isPinned && sampled?.kind === "similar" && unchecked.some(sampled.hasOwnValues)) {
       return describeLoss;
     }
     const key = unchecked[0] ?? reread.find((it) => WHOLLY_MASKED.test(maskedValueOf(it)));
