@@ -55,6 +55,10 @@ test.for([
   expect(await search(mustExist(isRacy ? racy : safe, "a twin"))).toBe("right");
 });
 
+test("generated routes: the search does not pass a decision outside a retry loop whose value it cannot compare", async () => {
+  expect(await search(mustExist(twinsOf(6136)[0], "the racy twin"))).toBe("not checked");
+});
+
 async function search(route: GeneratedRoute): Promise<Verdict> {
   const create = loadRoute(route, directory);
   expect(await breaksOnDeno(route, create), route.label).toBe(route.isRacy);

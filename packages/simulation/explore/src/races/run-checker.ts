@@ -16,7 +16,7 @@ import {
 } from "../report/diagnose.ts";
 import { formatKey } from "../report/format-trace.ts";
 import { collectionOf, withHiddenValues } from "../report/format-value.ts";
-import { type Step, scheduleOf } from "../run/trace.ts";
+import { follow, type Step, scheduleOf } from "../run/trace.ts";
 import { hasParallelConflict, isSerializable } from "./call-order.ts";
 import { type Classification, classifyRun, HARM, hasDeviation, isLineOf, type References } from "./classify-run.ts";
 import { hasMask, type OutcomeText } from "./outcome.ts";
@@ -24,7 +24,7 @@ import { type PinnedComparison, PinnedOutcomes, type Repetition } from "./pinned
 import { withoutQueuedRetries } from "./queued-retries.ts";
 import type { ActionsRun } from "./run-actions.ts";
 import { type SampledComparison, SampledOutcomes } from "./sampled-outcomes.ts";
-import { exactText, keyOf, SerialOutcomes, type Subject } from "./serial-outcomes.ts";
+import { exactText, keyOf, programOf, SerialOutcomes, type Subject } from "./serial-outcomes.ts";
 
 export interface Violation extends Classification {
   /** Identifies the outcome. */
@@ -160,10 +160,9 @@ export class RunChecker {
     const unused = reads.filter((read) => !isUsedRead(read, reads));
     const unchecked = keysAtRisk(run, unused, runs).filter(isHidden);
     // Reading a key again before a checked commit is common, and wrong only if the first read was used.
-    const replaced = replacedReads(run.steps);
-    const reread = keysSetAfter(replaced.filter(({ hasFailedCheck }) => !hasFailedCheck)).filter(isHidden);
-    // Correct retries and middleware give such calls too, so only their values can show a mistake.
-    const possible = [...keysSetAfter(replaced), ...keysAtRisk(run, reads, runs)].filter(isHidden);
+    const reread = keysSetAfterRereads(run);
+    // A correct middleware gives such calls too, so only their values can show a mistake.
+    const possible = [...reread, ...keysAtRisk(run, reads, runs)].filter(isHidden);
     if (possible.length === 0) {
       return undefined;
     }
@@ -191,13 +190,19 @@ export class RunChecker {
     if (isPinned && sampled?.kind === "similar" && unchecked.some(sampled.hasOwnValues)) {
       return describeLoss;
     }
-    const key = unchecked[0] ?? reread.find((it) => WHOLLY_MASKED.test(maskedValueOf(it)));
+    const isOpaque = (it: Uint8Array): boolean => WHOLLY_MASKED.test(maskedValueOf(it));
+    const key = unchecked[0] ?? (reread.some(isOpaque) ? await this.#rereadOutsideRetries(run) : []).find(isOpaque);
     if (key === undefined) {
       return undefined;
     }
     const name = withHiddenValues(this.subject.hide, () => formatKey(key));
     this.inconclusiveReason ??= `${name} is written without a check of what was read, and its value cannot be compared because it differs in every run. Commit with atomic().check(entry)`;
     return undefined;
+  }
+
+  /** Only call sites tell a read outside a retry loop from an earlier attempt of that loop. */
+  async #rereadOutsideRetries(run: ActionsRun): Promise<readonly Uint8Array[]> {
+    return keysSetAfterRereads(await programOf(this.subject, "concurrent")(() => follow(scheduleOf(run)), true));
   }
 
   async #sample({ run, serial }: Repetition): Promise<SampledComparison> {
@@ -271,8 +276,8 @@ function keysAtRisk(
   return [...missed, ...written.filter(isSurplus)].filter((key) => sizesOf(run, key).length > 0);
 }
 
-function keysSetAfter(reads: readonly { readonly commit: Step }[]): readonly Uint8Array[] {
-  return reads
+function keysSetAfterRereads({ steps }: ActionsRun): readonly Uint8Array[] {
+  return replacedReads(steps)
     .flatMap(({ commit }) => mutationsOf(commit))
     .flatMap(({ mutation }) => (mutation.kind === "set" ? [mutation.key] : []));
 }
