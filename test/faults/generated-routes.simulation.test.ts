@@ -42,21 +42,19 @@ test("generated routes: no false pass or wrong line, at most 1% false races, and
 });
 
 test.for([
-  ["finds a lost field among values that cycle in memory", 2035, true],
-  ["passes a retry beside a middleware's overwrite", 2037, false],
-  ["passes a list that a retry repeats", 2064, false],
-  ["passes a retry that draws a whole cycle of values", 2072, false],
-  ["blames the decision, and not a middleware's overwrite", 2116, true],
-  ["blames the decision if a timer precedes each commit", 3035, true],
-  ["finds an entry that a retry loses among ids from memory", 4100, true],
-  ["blames a decision on a list", 5050, true],
-] as const)("generated routes: the search %s", async ([, seed, isRacy]) => {
+  ["finds a lost field among values that cycle in memory", 2035, true, "right"],
+  ["passes a retry beside a middleware's overwrite", 2037, false, "right"],
+  ["passes a list that a retry repeats", 2064, false, "right"],
+  ["passes a retry that draws a whole cycle of values", 2072, false, "right"],
+  ["blames the decision, and not a middleware's overwrite", 2116, true, "right"],
+  ["blames the decision if a timer precedes each commit", 3035, true, "right"],
+  ["finds an entry that a retry loses among ids from memory", 4100, true, "right"],
+  ["blames a decision on a list", 5050, true, "right"],
+  ["does not pass an outdated decision whose value is opaque", 6136, true, "not checked"],
+  ["reports no race that memory may have caused", 7043, false, "not checked"],
+] as const)("generated routes: the search %s", async ([, seed, isRacy, verdict]) => {
   const [racy, safe] = twinsOf(seed);
-  expect(await search(mustExist(isRacy ? racy : safe, "a twin"))).toBe("right");
-});
-
-test("generated routes: the search does not pass a decision outside a retry loop whose value it cannot compare", async () => {
-  expect(await search(mustExist(twinsOf(6136)[0], "the racy twin"))).toBe("not checked");
+  expect(await search(mustExist(isRacy ? racy : safe, "a twin"))).toBe(verdict);
 });
 
 async function search(route: GeneratedRoute): Promise<Verdict> {

@@ -63,6 +63,8 @@ export interface PairListener {
 interface PairCoverage extends Coverage {
   /** Why a schedule was neither passed nor reported. */
   readonly inconclusiveReason: string | undefined;
+  /** The anomalies that memory may have caused. Its effect may show only after they were passed to the listener. */
+  readonly withdrawn: readonly Anomaly[];
 }
 
 const SEND_ONCE = " Send only after that commit has succeeded, or with an Idempotency-Key header.";
@@ -115,6 +117,7 @@ export async function checkPair(given: Subject, { onAnomaly, shouldStop }: PairL
   const cacheFills = new Set<string>();
   /** By key. They are reported at the end, unless some schedule has shown that storing the key twice is harmless. */
   const doubtful = new Map<string, Anomaly>();
+  const withoutEvidence: Anomaly[] = [];
   const coverage = await search(program, subject.options, async (run) => {
     for (const key of cacheFillsOf(run, serial.runs)) {
       cacheFills.add(key);
@@ -129,6 +132,10 @@ export async function checkPair(given: Subject, { onAnomaly, shouldStop }: PairL
         seen.add(example);
         counts.set(variant, count + 1);
         const anomaly = await minimize(run, found, mistake);
+        // The calls show a decision on an outdated read, whatever its effect.
+        if (found.lacksEvidenceOfCalls && (!anomaly.isCertain || isOverwrite(anomaly))) {
+          withoutEvidence.push(anomaly);
+        }
         if (diagnosis.mayBeCacheFill && diagnosis.key !== undefined && found.diagnoses.length > 1) {
           doubtful.set(keyId("", diagnosis.key), anomaly);
         } else {
@@ -142,7 +149,8 @@ export async function checkPair(given: Subject, { onAnomaly, shouldStop }: PairL
   for (const [, anomaly] of [...doubtful].filter(([key]) => !cacheFills.has(key))) {
     await onAnomaly(anomaly);
   }
-  return { ...coverage, inconclusiveReason: checker.inconclusiveReason };
+  const { inconclusiveReason, dependsOnMemory } = checker;
+  return { ...coverage, inconclusiveReason, withdrawn: dependsOnMemory ? withoutEvidence : [] };
 }
 
 /**

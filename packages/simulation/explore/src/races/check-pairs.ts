@@ -151,12 +151,14 @@ async function runJob(
   };
   try {
     const subject = { ...pair, runActions, options: { runs: runsMax, seed, isBudgetSpent } };
-    const { runs, isExhaustive, inconclusiveReason } = await checkPair(subject, { onAnomaly, shouldStop }).finally(
-      start.verify,
-    );
+    const { runs, isExhaustive, inconclusiveReason, withdrawn } = await checkPair(subject, {
+      onAnomaly,
+      shouldStop,
+    }).finally(start.verify);
     return {
       inconclusiveReason: inconclusiveReason ?? job.inconclusiveReason,
-      ...{ found, writes: [...writes.values()], runs: Math.max(job.runs, runs) },
+      found: found.filter(({ anomaly }) => !withdrawn.includes(anomaly)),
+      ...{ writes: [...writes.values()], runs: Math.max(job.runs, runs) },
       durationMs: isCutShort ? remainingMs - budget.remainingMs : 0,
       end: { kind: isExhaustive ? "exhaustive" : isCutShort ? "out-of-time" : "finished" },
     };

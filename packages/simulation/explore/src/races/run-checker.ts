@@ -29,6 +29,8 @@ import { exactText, keyOf, programOf, SerialOutcomes, type Subject } from "./ser
 export interface Violation extends Classification {
   /** Identifies the outcome. */
   readonly key: string;
+  /** Only its outcome shows it, so memory could have caused it. */
+  readonly lacksEvidenceOfCalls: boolean;
 }
 
 /** Describes a run whose schedule is known to be wrong. */
@@ -71,6 +73,11 @@ export class RunChecker {
     this.subject = subject;
     this.serial = serial;
     this.#pinned = new PinnedOutcomes(subject);
+  }
+
+  /** Whether a run so far had the calls of a serial order, and another outcome. */
+  get dependsOnMemory(): boolean {
+    return this.#causedByMemory.size > 0;
   }
 
   async findViolation(run: ActionsRun): Promise<Violation | undefined> {
@@ -174,6 +181,7 @@ export class RunChecker {
       isConfirmed: false,
       harm: HARM.data,
       key: keyOf(masked),
+      lacksEvidenceOfCalls: false,
     });
     if (
       [...unchecked, ...possible.filter((key) => runs.every((other) => sizesOf(other, key).length > 0))].some(hasShrunk)
@@ -212,10 +220,11 @@ export class RunChecker {
   }
 
   #describer(text: OutcomeText, { serial, alone }: Omit<References, "runs">): Describe {
-    return async (run) => ({
-      ...(await classifyRun(run, text, { serial, alone, runs: this.serial.runs })),
-      key: keyOf(text),
-    });
+    return async (run) => {
+      const found = await classifyRun(run, text, { serial, alone, runs: this.serial.runs });
+      const lacksEvidenceOfCalls = !found.isConfirmed && run.failure === null && !hasDeviation(run);
+      return { ...found, key: keyOf(text), lacksEvidenceOfCalls };
+    };
   }
 
   async #findAlone(): ReturnType<References["alone"]> {
