@@ -85,3 +85,37 @@ test("report: a region that the load never lets catch up has no time to catch up
   expect(report.regions.find(({ region }) => region === "far")?.catchUpMs).toBeNull();
   expect(report.checks[0]).toMatchObject({ ok: false, detail: "the region was still behind when the load ended" });
 });
+
+test.for([20, 90, 220, 330].flatMap((rttMs) => [5, 40].map((ratePerSecond) => ({ rttMs, ratePerSecond }))))(
+  "report: a backlog that begins as a failover ends belongs to its catch-up, at $rttMs ms and $ratePerSecond writes a second",
+  async ({ rttMs, ratePerSecond }) => {
+    const scenario = {
+      name: "move",
+      duration: "10s",
+      workloads: [{ ...WRITERS, clientRegion: "far", ratePerSecond, valueSizeBytes: 100 }],
+      timeline: [{ at: "2s", fault: { kind: "failover", to: "far" } }],
+    };
+    const topology = twoRegions({ bytesPerSecond: 1e7, rttMs });
+    const { report, truth } = await runWithTruth(scenario, { topology, seed: rttMs + ratePerSecond });
+    const truePeakMs = Math.max(...truth.lagsMs("near", 10_000));
+    const recovery = report.recoveries?.find(({ region }) => region === "near");
+    expect(truePeakMs).toBeGreaterThan(1_000);
+    expect(recovery?.peakLagMs).toBeCloseTo(truePeakMs, 0);
+    expect(Math.abs((recovery?.catchUpMs ?? 0) - truePeakMs)).toBeLessThan(500);
+  },
+);
+
+test("report: the backlog of a fault does not belong to the catch-up of the fault just before it", async () => {
+  const { recoveries } = await runOnThinLink(1, 1e7, {
+    duration: "8s",
+    workloads: [{ ...WRITERS, ratePerSecond: 20 }],
+    timeline: [
+      { at: "1s", for: "1s", fault: { kind: "slow-disk", target: "far-b", flushMs: 1 } },
+      { at: "2200ms", for: "2s", fault: { kind: "partition", a: "far" } },
+    ],
+  });
+  expect(recoveries?.filter(({ region }) => region === "far")).toMatchObject([
+    { catchUpMs: 0, fellBehind: false },
+    { fellBehind: true },
+  ]);
+});

@@ -25,8 +25,14 @@ export function recoveriesOf(
         const fromMs = originAtMs + atMs;
         const healedAtMs = Math.min(originAtMs + (endedAtMs ?? Infinity), endMs);
         const normalMs = rttMs(history.primaryRegionAt(healedAtMs), region) + CAUGHT_UP_MARGIN_MS;
+        // A fault can set a region back just after its end, as a failover does to the former voters. So the catch-up also covers the
+        // commits of the calm period that follows, unless another fault begins before they are overdue.
+        const overdueAtMs = Math.min(healedAtMs + BACKLOG_CALM_MS + normalMs + FELL_BEHIND_MS, endMs);
+        const isSetBack =
+          lagBeforeMs(record, replicas, overdueAtMs) > normalMs + FELL_BEHIND_MS &&
+          !faults.some((next) => next.atMs > atMs && originAtMs + next.atMs < overdueAtMs);
         const caughtUpAtMs = Math.max(
-          ...replicas.map((replica) => findCaughtUp(record, replica, healedAtMs, normalMs)),
+          ...replicas.map((replica) => findCaughtUp(record, replica, isSetBack ? overdueAtMs : healedAtMs, normalMs)),
         );
         const toMs = Math.min(caughtUpAtMs, endMs);
         const peakLagMs = roundMs(Math.max(...replicas.map((replica) => peakLagMsOf(record, [replica], fromMs, toMs))));
