@@ -51,7 +51,7 @@ import {
 } from "./cluster-record.ts";
 import { readStatusOver } from "./cluster-status.ts";
 import { LiveOperator } from "./failover/live-operator.ts";
-import { failOverAsPlanned, recordPrimaryRegion } from "./failover/planned-failover.ts";
+import { type FailoverRun, failOverAsPlanned, recordPrimaryRegion } from "./failover/planned-failover.ts";
 import { liveClock } from "./live-clock.ts";
 
 /** Closing it closes its connections; the cluster keeps running. */
@@ -119,11 +119,11 @@ export class LiveCluster implements Cluster {
 
   async failOver(
     { to, force = false, isPrimaryDown = false }: FailoverRequest,
-    run: Partial<Run> = {},
+    run: Partial<Run & Pick<FailoverRun, "measuresPause">> = {},
   ): Promise<Failover> {
     const { record } = this;
     if (!force) {
-      return await failOverAsPlanned({ record, toRegion: to, ...DEFAULT_RUN, ...run });
+      return await failOverAsPlanned({ record, toRegion: to, measuresPause: true, ...DEFAULT_RUN, ...run });
     }
     using operator = new LiveOperator(record);
     const failover = await forceFailover(operator, { toRegion: to, isPrimaryDown }, { ...DEFAULT_RUN, ...run });
@@ -219,7 +219,7 @@ export class LiveCluster implements Cluster {
         await transferLeadershipTo(connections, to, run);
       },
       failOver: async (to: Region, force, isPrimaryDown) =>
-        failedOver(await this.failOver({ to, force, isPrimaryDown }, run)),
+        failedOver(await this.failOver({ to, force, isPrimaryDown }, { ...run, measuresPause: false })),
     };
   }
 

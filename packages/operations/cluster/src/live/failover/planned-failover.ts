@@ -13,20 +13,25 @@ import { PauseProbe } from "./pause-probe.ts";
 export interface FailoverRun extends Run {
   readonly record: ClusterRecord;
   readonly toRegion: Region;
+  /** The probe for `pauseMs` delays the move and adds 50 writes a second, which would distort a scenario's measurements. */
+  readonly measuresPause: boolean;
 }
 
 /**
- * Returns when a datacenter of the target region leads, the old voters are learners, and a write has been acknowledged.
+ * Returns when a datacenter of the target region leads, the old voters are learners, and the probe, if any, has written.
  * @throws KvorumError no_leader — without a leader the region cannot move without data loss
  * @throws KvorumError unreachable, deadline_exceeded — as reconcile does
  */
-export async function failOverAsPlanned({ record, toRegion, signal, onProgress }: FailoverRun): Promise<Failover> {
+export async function failOverAsPlanned(run: FailoverRun): Promise<Failover> {
+  const { record, toRegion, measuresPause, signal, onProgress } = run;
   using connections = new ClusterConnections(record);
   const before = mustFindLeaderToMove(await connections.mustGetStatuses(), toRegion);
-  using probe = await PauseProbe.open(record);
-  const mayWrite = await hasWritten(probe);
+  using probe = measuresPause ? await PauseProbe.open(record) : null;
+  const isMeasured = probe !== null && (await hasWritten(probe));
   await moveRegion(connections, { region: toRegion, members: record.datacenters }, { signal, onProgress });
-  await hasWritten(probe);
+  if (isMeasured) {
+    await hasWritten(probe);
+  }
   const after = findNewest(await connections.mustGetStatuses()) ?? before;
   await recordPrimaryRegion(record, toRegion, after.configuration);
   return {
@@ -34,7 +39,7 @@ export async function failOverAsPlanned({ record, toRegion, signal, onProgress }
     toRegion,
     forced: false,
     epoch: after.epoch,
-    pauseMs: mayWrite ? probe.pauseMs : null,
+    pauseMs: isMeasured ? probe.pauseMs : null,
     silenceMs: null,
     lost: null,
   };
