@@ -30,7 +30,7 @@ phases:
   - { name: healthy, duration: 2s }
   - { name: datacenter-lost, duration: 4s }
   - { name: replica-region-lost, duration: 4s }
-  - { name: primary-region-lost, duration: 9s }
+  - { name: primary-region-lost, duration: 14s }
 probes:
   availability: { clientRegion: us-west2, every: 100ms, timeout: 500ms }
 workloads:
@@ -55,17 +55,22 @@ timeline:
     fault: { kind: kill, target: europe-west3 }
     for: 3s
     name: replica-region
-  - at: 10500ms
+  # Frankfurt must be back before it can take over, and on a slow machine its processes take seconds to start.
+  # Each `after` counts from the step before it.
+  - when: &frankfurt-is-back { event: fault-ended, fault: replica-region }
+    after: 1500ms
     fault: { kind: partition, a: us-east4 }
     for: 8s
     name: primary-region
-  - at: 10800ms
+  - when: *frankfurt-is-back
+    after: 300ms
     fault: { kind: kill, target: us-east4-a }
     for: 8s
-  - at: 10800ms
+  - when: *frankfurt-is-back
     fault: { kind: kill, target: us-east4-b }
     for: 8s
-  - at: 11500ms
+  - when: *frankfurt-is-back
+    after: 700ms
     fault: { kind: failover, to: europe-west3, force: true }
     name: decision
 expectations:
