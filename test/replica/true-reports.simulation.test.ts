@@ -86,14 +86,21 @@ test("report: a region that the load never lets catch up has no time to catch up
   expect(report.checks[0]).toMatchObject({ ok: false, detail: "the region was still behind when the load ended" });
 });
 
-test.for([20, 90, 220, 330].flatMap((rttMs) => [5, 40].map((ratePerSecond) => ({ rttMs, ratePerSecond }))))(
-  "report: a backlog that begins as a failover ends belongs to its catch-up, at $rttMs ms and $ratePerSecond writes a second",
-  async ({ rttMs, ratePerSecond }) => {
+const FAILOVERS = [20, 90, 220, 330].flatMap((rttMs) =>
+  [1, 5, 40].map((ratePerSecond, i) => ({ rttMs, ratePerSecond, otherFaultAtMs: 2_100 + 3 * i * rttMs })),
+);
+
+test.for(FAILOVERS)(
+  "report: the former primary region's backlog belongs to a failover's catch-up, at $rttMs ms and $ratePerSecond writes a second",
+  async ({ rttMs, ratePerSecond, otherFaultAtMs }) => {
     const scenario = {
       name: "move",
       duration: "10s",
       workloads: [{ ...WRITERS, clientRegion: "far", ratePerSecond, valueSizeBytes: 100 }],
-      timeline: [{ at: "2s", fault: { kind: "failover", to: "far" } }],
+      timeline: [
+        { at: "2s", fault: { kind: "failover", to: "far" } },
+        { at: `${otherFaultAtMs}ms`, for: "5s", fault: { kind: "slow-disk", target: "far-a", flushMs: 1 } },
+      ],
     };
     const topology = twoRegions({ bytesPerSecond: 1e7, rttMs });
     const { report, truth } = await runWithTruth(scenario, { topology, seed: rttMs + ratePerSecond });
@@ -101,7 +108,7 @@ test.for([20, 90, 220, 330].flatMap((rttMs) => [5, 40].map((ratePerSecond) => ({
     const recovery = report.recoveries?.find(({ region }) => region === "near");
     expect(truePeakMs).toBeGreaterThan(1_000);
     expect(recovery?.peakLagMs).toBeCloseTo(truePeakMs, 0);
-    expect(Math.abs((recovery?.catchUpMs ?? 0) - truePeakMs)).toBeLessThan(500);
+    expect(Math.abs((recovery?.catchUpMs ?? 0) - truePeakMs)).toBeLessThan(500 + 1e3 / ratePerSecond);
   },
 );
 

@@ -1,7 +1,13 @@
 // When each region was behind, and what each fault cost it: how long it took to catch up, and how far it was behind until then.
 import type { Region } from "@kvorum/base";
 import type { FaultRow, Recovery, RegionBacklog } from "@kvorum/report";
-import { BACKLOG_CALM_MS, BACKLOGS_PER_BUCKET_MAX, CAUGHT_UP_MARGIN_MS, FELL_BEHIND_MS } from "../limits.ts";
+import {
+  BACKLOG_CALM_MS,
+  BACKLOGS_PER_BUCKET_MAX,
+  CAUGHT_UP_MARGIN_MS,
+  DEMOTION_MS,
+  FELL_BEHIND_MS,
+} from "../limits.ts";
 import { intervalIn, type RunPlan } from "../schema/run-plan.ts";
 import { peakExposureOf, roundMs } from "./exposure.ts";
 import type { ReplicaRecord } from "./replica-record.ts";
@@ -25,14 +31,10 @@ export function recoveriesOf(
         const fromMs = originAtMs + atMs;
         const healedAtMs = Math.min(originAtMs + (endedAtMs ?? Infinity), endMs);
         const normalMs = rttMs(history.primaryRegionAt(healedAtMs), region) + CAUGHT_UP_MARGIN_MS;
-        // A fault can set a region back just after its end, as a failover does to the former voters. So the catch-up also covers the
-        // commits of the calm period that follows, unless another fault begins before they are overdue.
-        const overdueAtMs = Math.min(healedAtMs + BACKLOG_CALM_MS + normalMs + FELL_BEHIND_MS, endMs);
-        const isSetBack =
-          lagBeforeMs(record, replicas, overdueAtMs) > normalMs + FELL_BEHIND_MS &&
-          !faults.some((next) => next.atMs > atMs && originAtMs + next.atMs < overdueAtMs);
+        const isDemoted = history.primaryRegionAt(fromMs) === region && history.primaryRegionAt(healedAtMs) !== region;
+        const behindAtMs = isDemoted ? findBehindAfterDemotion(record, replicas, healedAtMs, normalMs) : healedAtMs;
         const caughtUpAtMs = Math.max(
-          ...replicas.map((replica) => findCaughtUp(record, replica, isSetBack ? overdueAtMs : healedAtMs, normalMs)),
+          ...replicas.map((replica) => findCaughtUp(record, replica, behindAtMs, normalMs)),
         );
         const toMs = Math.min(caughtUpAtMs, endMs);
         const peakLagMs = roundMs(Math.max(...replicas.map((replica) => peakLagMsOf(record, [replica], fromMs, toMs))));
@@ -107,6 +109,24 @@ export function periodsBehind<Sample extends { readonly atMs: number; readonly e
   return [...Map.groupBy(periods, ({ first }) => Math.floor(first.atMs / bucketMs)).values()]
     .flatMap((inBucket) => inBucket.sort((a, b) => b.excessMsMax - a.excessMsMax).slice(0, BACKLOGS_PER_BUCKET_MAX))
     .sort((a, b) => a.first.atMs - b.first.atMs);
+}
+
+/**
+ * A former primary region is still current when a planned failover ends, and falls behind while its voters become learners.
+ * @returns the last time at which it was behind on a commit of that period; `demotedAtMs` if it never was
+ */
+function findBehindAfterDemotion(
+  record: RunRecord,
+  replicas: readonly ReplicaRecord[],
+  demotedAtMs: number,
+  normalMs: number,
+): number {
+  const lagMsMax = normalMs + FELL_BEHIND_MS;
+  const untilMs = Math.min(demotedAtMs + DEMOTION_MS + lagMsMax, record.endMs);
+  const steps = replicas.flatMap((replica) => replica.stepsBetween("furthest", demotedAtMs, untilMs));
+  return [...steps.map(({ atMs }) => atMs), untilMs]
+    .filter((atMs) => lagBeforeMs(record, replicas, atMs) > lagMsMax)
+    .reduce((lastMs, atMs) => Math.max(lastMs, atMs), demotedAtMs);
 }
 
 /** The first time from `fromMs` on at which the oldest entry that it lacks is no older than `normalMs`; Infinity if there is none. */
