@@ -126,3 +126,15 @@ test("report: the backlog of a fault does not belong to the catch-up of the faul
     { fellBehind: true },
   ]);
 });
+
+test("report: a planned failover from a lost region fails, and names the forced one", async () => {
+  const { faults } = await runOnThinLink(1, 1e7, {
+    duration: "4s",
+    workloads: [{ ...WRITERS, ratePerSecond: 1 }],
+    timeline: [
+      { at: "1s", fault: { kind: "kill", target: "near" } },
+      { at: "2s", fault: { kind: "failover", to: "far" } },
+    ],
+  });
+  expect(faults[1]?.failure).toMatch(/no leader.*if the primary region is lost, add force: true$/);
+});

@@ -1,5 +1,5 @@
 // Makes another region the primary one.
-import { parseRegion } from "@kvorum/base";
+import { KvorumError, parseRegion } from "@kvorum/base";
 import { z } from "zod";
 import { defineFault } from "../fault-kind.ts";
 import { region } from "../targets.ts";
@@ -27,7 +27,18 @@ export const failover = defineFault({
   needs: ["failOver"],
   describe: ({ to }) => `${to} is the primary region`,
   detail: ({ force }) => (force ? "forced: the primary region is given up" : "planned"),
-  inject: ({ to, force, primaryDown }, { failOver }) => failOver(to, force, primaryDown),
+  inject: ({ to, force, primaryDown }, { failOver }) =>
+    failOver(to, force, primaryDown).catch((error: unknown) => {
+      throw force ? error : explainPlanned(KvorumError.from(error));
+    }),
   draw: (draw) => ({ kind: kind.value, to: draw.region(), force: false }),
   simulate: { durationMs: [3_000, 25_000] },
 });
+
+/** Without a leader, processes refuse at once and a simulated cluster waits for one. A report shows only the message, so the advice goes there. */
+function explainPlanned(error: KvorumError): KvorumError {
+  const advice = "A planned failover needs the leader: if the primary region is lost, add force: true";
+  return error.code === "no_leader" || error.code === "deadline_exceeded"
+    ? new KvorumError(error.code, `${error.message}. ${advice}`, { remedy: error.remedy, cause: error })
+    : error;
+}
