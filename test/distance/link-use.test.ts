@@ -14,7 +14,10 @@ for (const how of ["log", "snapshot"]) {
     { bytesPerSecond: 50_000, rttMs: 190, values: 30 },
     { bytesPerSecond: 4_000_000, rttMs: 190, values: 300 },
     // As many bytes in flight as at 100 MB/s and 190 ms, for a quarter of the CPU time.
-    { bytesPerSecond: 25_000_000, rttMs: 760, values: 3_000 },
+    // The source of a snapshot works a quarter of the time at most (SNAPSHOT_PAUSE_FACTOR), which is about 20 MB/s on a slow core.
+    how === "log"
+      ? { bytesPerSecond: 25_000_000, rttMs: 760, values: 3_000 }
+      : { bytesPerSecond: 10_000_000, rttMs: 760, values: 1_500 },
   ]) {
     test(`link use: catching up from the ${how} fills a TCP link of ${bytesPerSecond} B/s`, async () => {
       const settings = how === "snapshot" ? { logKeptBytes: 65_536 } : {};
