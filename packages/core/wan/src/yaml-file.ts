@@ -197,8 +197,11 @@ interface Child {
 function childOf(resolve: (node: unknown) => unknown, node: unknown, step: string | number): Child | null {
   if (isMap(node)) {
     const own = node.items.find(({ key }) => isScalar(key) && key.value === step);
+    if (own !== undefined) {
+      return own;
+    }
     const merged = node.items.find(({ key }) => isScalar(key) && key.source === "<<");
-    return own ?? (merged === undefined ? null : childOf(resolve, resolve(merged.value), step));
+    return merged === undefined ? null : childOf(resolve, resolve(merged.value), step);
   }
   if (isSeq(node) && typeof step === "number" && step < node.items.length) {
     return { key: null, value: node.items[step] };
