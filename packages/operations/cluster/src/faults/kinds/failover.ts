@@ -29,7 +29,7 @@ export const failover = defineFault({
   detail: ({ force }) => (force ? "forced: the primary region is given up" : "planned"),
   inject: ({ to, force, primaryDown }, { failOver }) =>
     failOver(to, force, primaryDown).catch((error: unknown) => {
-      throw force ? error : explainPlanned(KvorumError.from(error));
+      throw !force && error instanceof KvorumError ? explainPlanned(error) : error;
     }),
   draw: (draw) => ({ kind: kind.value, to: draw.region(), force: false }),
   simulate: { durationMs: [3_000, 25_000] },
