@@ -147,8 +147,6 @@ export const MISSED_VERSIONS_MAX = 1_000;
 export const CAUGHT_UP_MARGIN_MS = 50;
 /** A fault has set a region back if its lag exceeded that by this many ms: more than spikes and a lazy follower add. */
 export const FELL_BEHIND_MS = 100;
-/** A demoted voter receives no entries for about this long, in ms: it becomes a learner after two election timeouts without a leader. */
-export const DEMOTION_MS = 2_000;
 /** A region's backlog ends once its lag is normal for this long, in ms: near a link's capacity, lag crosses the line many times. */
 export const BACKLOG_CALM_MS = 500;
 

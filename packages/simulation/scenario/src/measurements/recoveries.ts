@@ -1,13 +1,8 @@
 // When each region was behind, and what each fault cost it: how long it took to catch up, and how far it was behind until then.
 import type { Region } from "@kvorum/base";
+import { RAFT_TIMING, SILENT_ELECTION_TIMEOUTS } from "@kvorum/replica";
 import type { FaultRow, Recovery, RegionBacklog } from "@kvorum/report";
-import {
-  BACKLOG_CALM_MS,
-  BACKLOGS_PER_BUCKET_MAX,
-  CAUGHT_UP_MARGIN_MS,
-  DEMOTION_MS,
-  FELL_BEHIND_MS,
-} from "../limits.ts";
+import { BACKLOG_CALM_MS, BACKLOGS_PER_BUCKET_MAX, CAUGHT_UP_MARGIN_MS, FELL_BEHIND_MS } from "../limits.ts";
 import { intervalIn, type RunPlan } from "../schema/run-plan.ts";
 import { peakExposureOf, roundMs } from "./exposure.ts";
 import type { ReplicaRecord } from "./replica-record.ts";
@@ -15,6 +10,8 @@ import type { RunRecord } from "./run-record.ts";
 
 /** On virtual time a wiped replica is empty in the instant in which its fault ends. Covers rounding, in ms. */
 const SAME_INSTANT_MS = 0.001;
+/** A demoted voter receives no entries until it becomes a learner, after about this long. */
+const DEMOTION_MS = SILENT_ELECTION_TIMEOUTS * RAFT_TIMING.electionTimeoutMs;
 
 /** @param rttMs the configured round trip between two regions */
 export function recoveriesOf(
