@@ -1,4 +1,4 @@
-// Forced failovers in a scenario on real processes, with the region partitioned or dead.
+// Failovers in a scenario on real processes: a planned one, and forced ones with the region partitioned or dead.
 // @module-tag full
 import { parseRegion } from "@kvorum/base";
 import { LiveCluster, mustFindCluster } from "@kvorum/cluster";
@@ -28,4 +28,23 @@ test("live cluster: a region is lost by partition, then by crash; losses are cer
   const status = await statusWhen(found, isWhole);
   expect(status.primaryRegion).toBe("east");
   expect(status.configuration.learners.toSorted()).toEqual(["north-a", ...west]);
+});
+
+test("live cluster: a planned failover step adds no writes to the workload; only a measured failover does", async () => {
+  await using workplace = new Workplace();
+  const { datacenters } = await upThreeRegions(workplace);
+  const found = mustFindCluster(workplace.directory, undefined);
+  const three = new LiveCluster(found);
+  const countCommits = async () => {
+    const pages = await Promise.all(datacenters.map(async ({ http }) => (await fetch(`${http}/metrics`)).text()));
+    const counts = pages.join("\n").match(/(?<=^kvorum_operations_total\{operation="commit",.*\} )\d+$/gm) ?? [];
+    return counts.reduce((sum, count) => sum + Number(count), 0);
+  };
+  await statusWhen(found, isWhole);
+  const before = await countCommits();
+  await three.inflict({ kind: "failover", to: parseRegion("west"), force: false });
+  expect(await statusWhen(found, isWhole)).toMatchObject({ primaryRegion: "west" });
+  expect(await countCommits()).toBe(before);
+  await three.failOver({ to: parseRegion("east") });
+  expect(await countCommits()).toBeGreaterThan(before);
 });
