@@ -2,6 +2,7 @@
 import { mustExist } from "@kvorum/base";
 import { MACHINE_SATURATION } from "@kvorum/scenario";
 import { intersectionOf, unionOf } from "@kvorum/scenario/internals";
+import type { FollowedReplica } from "../load/followed-replica.ts";
 import {
   DISCONNECTED_MS,
   FAILOVER_REACTION_MS,
@@ -179,11 +180,17 @@ export function emptiedTimesOf(run: LimitedRun, region: string): readonly Interv
 export function reroutedTimesOf({ load, faults, endMs }: LimitedRun, region: string): readonly Interval[] {
   const { replicas } = load.backlogs;
   const fromMs = Math.min(
-    ...replicas.map((it) => (it.record.region === region ? it.reroutedAtMs : Infinity)),
-    // In a rolling restart, chance decides whether a replica notices the short absence of its source, so another run may reroute.
-    ...faults.flatMap(({ kind, atMs }) => (kind === "rolling-restart" ? atMs : [])),
+    ...replicas.map((it) => (it.record.region === region ? earliestRerouteMsOf(it, faults) : Infinity)),
   );
   return faults.length > 0 && replicas.length > 2 && fromMs < endMs ? [{ fromMs, toMs: endMs }] : [];
+}
+
+/**
+ * When the replica first lost its source in this run, or may lose it in another: in a rolling restart, chance decides whether it
+ * notices the short absence of its source.
+ */
+export function earliestRerouteMsOf({ reroutedAtMs }: FollowedReplica, faults: LimitedRun["faults"]): number {
+  return Math.min(reroutedAtMs, ...faults.flatMap(({ kind, atMs }) => (kind === "rolling-restart" ? atMs : [])));
 }
 
 /**

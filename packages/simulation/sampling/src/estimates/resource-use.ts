@@ -38,6 +38,7 @@ import {
   widened,
 } from "./estimate.ts";
 import { type Modelled, Population, type Sample, type Scope } from "./population.ts";
+import { earliestRerouteMsOf } from "./replication-limits.ts";
 import type { SampledRun } from "./sampled-run.ts";
 
 /** A period of saturation, and whether a run has it: 1 or 0. */
@@ -277,9 +278,9 @@ export function estimateSaturation(run: SampledRun, links: readonly LinkLog[]): 
     sumOf(machines, ({ isSaturated }) => isSaturated[end]) +
     byLink.filter((group) => group.some((it) => it.isSaturated[end] > 0)).length;
   // After a change of its source, a replica may fill a busy link for a moment, at any rate.
-  const mayMove = run.load.backlogs.replicas.some(({ reroutedAtMs }, replica) =>
+  const mayMove = run.load.backlogs.replicas.some((replica, index) =>
     run.curves
-      .stepsIn(replica, { fromMs: reroutedAtMs, toMs: run.endMs })
+      .stepsIn(index, { fromMs: earliestRerouteMsOf(replica, run.faults), toMs: run.endMs })
       .some(({ load }) => load.isSteady && load.state.limitedBy !== null && isBusy(load)),
   );
   // Where the lag of shipping is only a bound, its link may have been full too.
