@@ -46,7 +46,7 @@ const largeHeap = {
 const QUICK_OUTSIDE_PACKAGES = ["test/{archive,routing,replica,faults,tidy,mutants}/**/*.test.ts"];
 
 // A file that takes two seconds or more stays out of `npm test` by naming its project: `simulation` if it computes, and `slow` if it
-// waits for processes or disks.
+// waits for processes or disks. A result that depends on real time needs `slow`: .ci/run gives `simulation` only spare CPU time.
 const SLOW_SIMULATED = "{packages,test}/**/*.simulation.test.ts";
 const SLOW_PROCESSES = "packages/**/*.slow.test.ts";
 

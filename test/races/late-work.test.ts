@@ -3,8 +3,8 @@ import { readFile } from "node:fs/promises";
 import type { Kv } from "@kvorum/sdk";
 import { findRaces, formatRaceReport } from "kvorum/testing";
 import { expect, test } from "vitest";
-import { type Application, record, replay } from "../races/replayed-application.ts";
-import { wait } from "../races/specimen.ts";
+import { type Application, record, replay } from "./replayed-application.ts";
+import { wait } from "./specimen.ts";
 
 async function count(kv: Kv): Promise<void> {
   const { value } = await kv.get<number>(["clicks"]);

@@ -4,15 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mustExist } from "@kvorum/base";
 import { afterAll, expect, test } from "vitest";
-import {
-  breaksOnDeno,
-  type GeneratedRoute,
-  loadRoute,
-  twinsOf,
-  type Verdict,
-  verdictOf,
-} from "../races/generated-routes.ts";
-import { type Application, record, replay } from "../races/replayed-application.ts";
+import { breaksOnDeno, type GeneratedRoute, loadRoute, twinsOf, type Verdict, verdictOf } from "./generated-routes.ts";
+import { type Application, record, replay } from "./replayed-application.ts";
 
 const [first = 1, last = first] = (process.env.KVORUM_ROUTE_SEEDS ?? "1..4").split("..").map(Number);
 const routes = Array.from({ length: last - first + 1 }, (_, i) => twinsOf(first + i)).flat();
