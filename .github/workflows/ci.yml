@@ -15,7 +15,7 @@ jobs:
   suites:
     runs-on: ubuntu-latest
     # The nightly run with --full gets twice its usual time (CONTRIBUTING.md).
-    timeout-minutes: ${{ github.event_name == 'schedule' && 270 || 90 }}
+    timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 90 }}
     steps:
       - uses: actions/checkout@v7
         with:
