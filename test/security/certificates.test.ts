@@ -2,7 +2,7 @@
 // @module-tag full
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
-import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { Metadata, status } from "@grpc/grpc-js";
 import { CLUSTER_KEY, type ClientTls, DATACENTER_KEY, type DialOptions, dial, loadServices } from "@kvorum/protocol";
 import { type Kv, openKv } from "@kvorum/sdk";
@@ -51,9 +51,13 @@ async function replace(change: () => void, names = NAMES): Promise<void> {
   await Promise.all(replaced);
 }
 
+/** Replaces each file atomically. A node could otherwise read it while it is empty, and log that as its reason. */
 function writePair(name: string, { cert, key }: Certified): void {
-  writeFileSync(cluster.path("secrets", `${name}.crt`), cert);
-  writeFileSync(cluster.path("secrets", `${name}.key`), key);
+  for (const [extension, pem] of Object.entries({ crt: cert, key })) {
+    const path = cluster.path("secrets", `${name}.${extension}`);
+    writeFileSync(`${path}.tmp`, pem);
+    renameSync(`${path}.tmp`, path);
+  }
 }
 
 test("certificates: a client with none, an expired one or an untrusted one is unauthenticated, whatever its token", async () => {
