@@ -99,9 +99,8 @@ export class RequestReplayer {
     if (code !== "invalid_argument") {
       throw error;
     }
-    return this.secrets.hideIn(
-      message.replace(/\. To fix this, .*/s, "; it may keep data in memory").replace(/\n.*/s, ""),
-    );
+    const causes = "; it may keep data in memory, or I/O after its response took longer than the replay waits";
+    return this.secrets.hideIn(message.replace(/\. To fix this, .*/s, causes).replace(/\n.*/s, ""));
   }
 
   /** Runs `work` on the data before the request. The application's calls are answered at once. */
