@@ -78,6 +78,8 @@ export function setLeaderIdle(state: RaftState, role: LeaderRole, isIdle: boolea
 export function flushLeader(state: RaftState, role: LeaderRole): void {
   if (isReadRoundDue(state, role)) {
     startReadRound(state, role);
+    // A read's round postpones the periodic heartbeat, so with steady reads tickLeader never gets to do this.
+    untrackRemoved(state, role);
   }
   if (role.isSendDue) {
     role.isSendDue = false;
