@@ -14,7 +14,7 @@ interface Queued {
   readonly entries: number;
 }
 
-type Found = Saturation & Readonly<Record<"fromMs" | "bytes", number>> & { readonly pair: string };
+type Found = Saturation & Readonly<Record<"fromMs" | "toMs" | "bytes", number>> & { readonly pair: string };
 
 /** At most one per recorded phase and pair of regions; the fastest growth first. */
 export function findSaturation(
@@ -24,7 +24,7 @@ export function findSaturation(
 ): readonly Saturation[] {
   const recorded = phases.filter((phase) => phase.recorded);
   const found = links.flatMap((link) => {
-    const finder = new LinkSaturation(record, link, phases);
+    const finder = new LinkSaturation(record, link, links, phases);
     const byPhase = recorded.flatMap((phase) => finder.within([phase]));
     // An overload may be too short to show in any one of the phases that it spans.
     return byPhase.length > 0 ? byPhase : finder.within(recorded);
@@ -38,6 +38,8 @@ export function findSaturation(
 class LinkSaturation {
   readonly #record: RunRecord;
   readonly #link: LinkLog;
+  /** The links from all senders to its receiver. */
+  readonly #inbound: readonly LinkLog[];
   readonly #phases: readonly PlacedPhase[];
   readonly #receiver: ReplicaRecord;
   /** The datacenters of its region. */
@@ -45,9 +47,10 @@ class LinkSaturation {
   /** A snapshot fills a link at any demand, and the backlog grows until it is installed. */
   readonly #snapshots: readonly { readonly fromMs: number; readonly toMs: number }[];
 
-  constructor(record: RunRecord, link: LinkLog, phases: readonly PlacedPhase[]) {
+  constructor(record: RunRecord, link: LinkLog, links: readonly LinkLog[], phases: readonly PlacedPhase[]) {
     this.#record = record;
     this.#link = link;
+    this.#inbound = links.filter(({ to }) => to === link.to);
     this.#phases = phases;
     this.#receiver = mustExist(
       record.replicas.find(({ datacenter }) => datacenter === link.to),
@@ -90,7 +93,8 @@ class LinkSaturation {
       // A shared link is full for all its datacenters, also for one that is behind because it is down.
       const isOwn = bytes >= SATURATION.ownShareMin * capacityBytes;
       const ofBacklog = isOwn ? this.#largestRise(period, (it, end) => backlogAt(this.#receiver, it, end)) : null;
-      const isOfLink = ofBacklog !== null && !this.#wasStopped(ofBacklog, period);
+      const isOfLink =
+        ofBacklog !== null && !this.#wasStopped(ofBacklog, period) && !this.#wasResent(ofBacklog, period);
       return isOfLink ? ofBacklog : (this.#largestRise(period, otherTrafficAt) ?? []);
     });
   }
@@ -104,6 +108,25 @@ class LinkSaturation {
     const startMs = this.#record.originAtMs + fromMs;
     const hasApplied = this.#receiver.stepsBetween("applied", startMs, toMs + SATURATION.longMs).length > 0;
     return !hasApplied && toMs - startMs < SATURATION.longMs;
+  }
+
+  /**
+   * A receiver that changes its source during a backlog gets what was in flight twice, so its backlog grows briefly at any demand.
+   * The growth then counts only if the new commits alone exceed the capacity.
+   */
+  #wasResent({ fromMs, toMs }: Found, period: readonly LinkInterval[]): boolean {
+    const { history, originAtMs } = this.#record;
+    const [startMs, endMs] = [originAtMs + fromMs, originAtMs + toMs];
+    const totalsDuring = (intervals: readonly LinkInterval[]): ReturnType<typeof totalsOf> =>
+      totalsOf(intervals.filter((it) => startMs < (it.fromMs + it.toMs) / 2 && (it.fromMs + it.toMs) / 2 < endMs));
+    const { capacityBytes } = totalsDuring(period);
+    const senders = this.#inbound.filter(
+      ({ busy }) => totalsDuring(busy).bytes >= SATURATION.ownShareMin * capacityBytes,
+    );
+    const position = this.#receiver.positionBefore("applied", startMs);
+    const committedBytes =
+      (history.backlogOf(position, endMs).bytes ?? Infinity) - (history.backlogOf(position, startMs).bytes ?? 0);
+    return senders.length > 1 && toMs - fromMs < SATURATION.longMs && committedBytes < capacityBytes;
   }
 
   /** The largest growth of the queue in the period; null if a stable queue could fluctuate that much. */
