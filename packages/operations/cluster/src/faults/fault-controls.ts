@@ -22,7 +22,11 @@ export interface FaultControls {
   pause(datacenters: Datacenters): Promise<void>;
   /** Skips nodes that are not paused. */
   resume(datacenters: Datacenters): Promise<void>;
-  restart(datacenters: Datacenters, options: { readonly stopFirst: boolean }): Promise<void>;
+  /** `isRolling`: another node is restarted next. A start takes no virtual time, so a simulated cluster waits for these to rejoin. */
+  restart(
+    datacenters: Datacenters,
+    options: { readonly stopFirst: boolean; readonly isRolling?: boolean },
+  ): Promise<void>;
   wipe(datacenters: Datacenters): Promise<void>;
   transferLeadership(to: DatacenterId | null): Promise<void>;
   failOver(to: Region, force: boolean, isPrimaryDown?: boolean): Promise<FaultEffect>;

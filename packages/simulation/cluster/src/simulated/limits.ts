@@ -6,6 +6,9 @@ export const SIM_EPOCH_MS: number = Date.UTC(2026, 0, 1);
 /** How long a node that has drained its operations takes to close its servers, in ms. Its replica still responds to peers meanwhile. */
 export const CLOSE_MS = 2;
 
+/** How long a rolling restart waits for a voter to hear from the leader, in ms: about the time in which a real process starts. */
+export const REJOIN_MS_MAX = 1_000;
+
 /** How long a flush of a simulated disk takes, in ms: a common disk's median (docs/reference/benchmark.md). */
 export const FLUSH_MS = 0.3;
 /** Approximate size of a client request or response, without its keys and values. */

@@ -2,10 +2,11 @@
 
 import type { Cluster, FaultControls, SimControls } from "@kvorum/cluster/portable";
 import { DEFAULT_RUN, failedOver, type Operator, transferLeadershipTo } from "@kvorum/cluster/portable";
+import { LOOK_INTERVAL_MS, REJOIN_MS_MAX } from "./limits.ts";
 import type { SimDatacenter } from "./sim-datacenter.ts";
 import type { SimNetwork } from "./sim-network.ts";
 
-interface SimParts extends Pick<Cluster, "failOver">, SimControls {
+interface SimParts extends Pick<Cluster, "clock" | "failOver">, SimControls {
   readonly network: SimNetwork;
   readonly operator: Operator;
   readonly datacenters: readonly SimDatacenter[];
@@ -32,12 +33,15 @@ export function faultControlsOf(cluster: SimParts): FaultControls {
     pause: (ids) => each(ids, (datacenter) => datacenter.pause()),
     resume: (ids) => each(ids, (datacenter) => datacenter.resume()),
     wipe: (ids) => each(ids, (datacenter) => datacenter.wipe().then(() => cluster.start([datacenter]))),
-    restart: (ids, { stopFirst }) =>
+    restart: (ids, { stopFirst, isRolling }) =>
       each(ids, async (datacenter) => {
         if (stopFirst) {
           await datacenter.stop();
         }
         await cluster.start([datacenter]);
+        if (isRolling) {
+          await awaitRejoin(cluster, datacenter);
+        }
       }),
     setWallOffset: (ids, offsetMs) => each(ids, (datacenter) => datacenter.clock.setWall(offsetMs)),
     fillDisks: (ids, freeBytes) => each(ids, (datacenter) => datacenter.setFreeBytes(freeBytes)),
@@ -45,4 +49,16 @@ export function faultControlsOf(cluster: SimParts): FaultControls {
     transferLeadership: async (to) => void (await transferLeadershipTo(cluster.operator, to, DEFAULT_RUN)),
     failOver: async (to, force, isPrimaryDown) => failedOver(await cluster.failOver({ to, force, isPrimaryDown })),
   };
+}
+
+/** A leader that shuts down needs a voter that has caught up, or its transfer fails. It does not need a learner. */
+async function awaitRejoin({ clock }: SimParts, datacenter: SimDatacenter): Promise<void> {
+  const untilMs = clock.nowMs() + REJOIN_MS_MAX;
+  const isWaiting = (): boolean => {
+    const status = datacenter.replica?.status;
+    return status !== undefined && status.role !== "learner" && status.freshnessAgeMs === null;
+  };
+  while (isWaiting() && clock.nowMs() < untilMs) {
+    await clock.sleepUntil(clock.nowMs() + LOOK_INTERVAL_MS, DEFAULT_RUN.signal);
+  }
 }

@@ -12,7 +12,7 @@ export const rollingRestart = defineFault({
   describe: () => "every node is restarted",
   inject: async (_, controls) => {
     for (const id of controls.datacenters) {
-      await controls.restart([id], { stopFirst: true });
+      await controls.restart([id], { stopFirst: true, isRolling: true });
     }
   },
   draw: () => ({ kind: kind.value }),
