@@ -6,8 +6,11 @@ export const SIM_EPOCH_MS: number = Date.UTC(2026, 0, 1);
 /** How long a node that has drained its operations takes to close its servers, in ms. Its replica still responds to peers meanwhile. */
 export const CLOSE_MS = 2;
 
-/** How long a rolling restart waits for a voter to hear from the leader, in ms: about the time in which a real process starts. */
-export const REJOIN_MS_MAX = 1_000;
+/**
+ * The pause after each voter of a rolling restart, in ms: three heartbeats, and less than a real process takes to start. A leader
+ * transfers leadership only to a voter that has answered a heartbeat since its restart.
+ */
+export const REJOIN_MS = 300;
 
 /** How long a flush of a simulated disk takes, in ms: a common disk's median (docs/reference/benchmark.md). */
 export const FLUSH_MS = 0.3;

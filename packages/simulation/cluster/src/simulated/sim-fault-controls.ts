@@ -2,7 +2,7 @@
 
 import type { Cluster, FaultControls, SimControls } from "@kvorum/cluster/portable";
 import { DEFAULT_RUN, failedOver, type Operator, transferLeadershipTo } from "@kvorum/cluster/portable";
-import { LOOK_INTERVAL_MS, REJOIN_MS_MAX } from "./limits.ts";
+import { REJOIN_MS } from "./limits.ts";
 import type { SimDatacenter } from "./sim-datacenter.ts";
 import type { SimNetwork } from "./sim-network.ts";
 
@@ -39,8 +39,8 @@ export function faultControlsOf(cluster: SimParts): FaultControls {
           await datacenter.stop();
         }
         await cluster.start([datacenter]);
-        if (isRolling) {
-          await awaitRejoin(cluster, datacenter);
+        if (isRolling && datacenter.replica?.status.role !== "learner") {
+          await cluster.clock.sleepUntil(cluster.clock.nowMs() + REJOIN_MS, DEFAULT_RUN.signal);
         }
       }),
     setWallOffset: (ids, offsetMs) => each(ids, (datacenter) => datacenter.clock.setWall(offsetMs)),
@@ -49,16 +49,4 @@ export function faultControlsOf(cluster: SimParts): FaultControls {
     transferLeadership: async (to) => void (await transferLeadershipTo(cluster.operator, to, DEFAULT_RUN)),
     failOver: async (to, force, isPrimaryDown) => failedOver(await cluster.failOver({ to, force, isPrimaryDown })),
   };
-}
-
-/** A leader that shuts down needs a voter that has caught up, or its transfer fails. It does not need a learner. */
-async function awaitRejoin({ clock }: SimParts, datacenter: SimDatacenter): Promise<void> {
-  const untilMs = clock.nowMs() + REJOIN_MS_MAX;
-  const isWaiting = (): boolean => {
-    const status = datacenter.replica?.status;
-    return status !== undefined && status.role !== "learner" && status.freshnessAgeMs === null;
-  };
-  while (isWaiting() && clock.nowMs() < untilMs) {
-    await clock.sleepUntil(clock.nowMs() + LOOK_INTERVAL_MS, DEFAULT_RUN.signal);
-  }
 }
