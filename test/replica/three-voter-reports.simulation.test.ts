@@ -4,8 +4,6 @@ import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology } from "@kvorum/wan";
 import { expect, test } from "vitest";
 
-const SEEDS = [1, 2, 3];
-
 async function run(seed: number, link: object, scenario: object): Promise<Report> {
   const regions = [
     { region: "near", datacenters: ["near-a", "near-b", "near-c"] },
@@ -22,25 +20,28 @@ function workload(ratePerSecond: number, mix: object, fields: object = {}): obje
   return { clientRegion: "near", ratePerSecond, arrivals: "fixed", mix, keys: { count: 10_000 }, ...fields };
 }
 
-test.for(SEEDS)("report: strong reads do not delay the demotion after a planned failover (seed %i)", async (seed) => {
-  const report = await run(
-    seed,
-    {},
-    {
-      phases: [
-        { name: "failover", duration: "8s" },
-        { name: "after", duration: "4s" },
-      ],
-      workloads: [workload(10, { write: 100 }), workload(40, { strongRead: 100 })],
-      timeline: [{ at: "1s", fault: { kind: "failover", to: "far" } }],
-    },
-  );
-  const lag = report.phases[1]?.regions.find(({ region }) => region === "near")?.replicationLagMs;
-  // 40 writes reach three datacenters, after half a round trip.
-  expect(lag?.count).toBeGreaterThanOrEqual(114);
-  expect(lag?.max).toBeLessThan(100);
-  expect(report.regions.find(({ region }) => region === "near")?.catchUpMs).toBeGreaterThan(1_500);
-});
+test.for([1, 2, 3])(
+  "report: strong reads do not delay the demotion after a planned failover (seed %i)",
+  async (seed) => {
+    const report = await run(
+      seed,
+      {},
+      {
+        phases: [
+          { name: "failover", duration: "8s" },
+          { name: "after", duration: "4s" },
+        ],
+        workloads: [workload(10, { write: 100 }), workload(40, { strongRead: 100 })],
+        timeline: [{ at: "1s", fault: { kind: "failover", to: "far" } }],
+      },
+    );
+    const lag = report.phases[1]?.regions.find(({ region }) => region === "near")?.replicationLagMs;
+    // 40 writes reach three datacenters, after half a round trip.
+    expect(lag?.count).toBeGreaterThanOrEqual(114);
+    expect(lag?.max).toBeLessThan(100);
+    expect(report.regions.find(({ region }) => region === "near")?.catchUpMs).toBeGreaterThan(1_500);
+  },
+);
 
 test.for([
   { seed: 1, bandwidthBytesPerSecond: 200_000, rttMs: 230, load: 0.5 },
@@ -60,14 +61,15 @@ test.for([
   expect(saturation).toHaveLength(load > 1 ? 1 : 0);
 });
 
-test.for(SEEDS)("report: a rolling restart costs no election timeout (seed %i)", async (seed) => {
+// With the last three seeds, a pause that ends once each voter has caught up is too short.
+test.for([1, 2, 8, 11, 18])("report: a rolling restart costs no election timeout (seed %i)", async (seed) => {
   const report = await run(
     seed,
     {},
     {
-      duration: "5s",
-      workloads: [workload(50, { write: 100 })],
-      timeline: [{ at: "1s", fault: { kind: "rolling-restart" } }],
+      duration: "4s",
+      workloads: [workload(50, { write: 100 }, { arrivals: "poisson" })],
+      timeline: [{ at: `${1_000 + 13 * seed}ms`, fault: { kind: "rolling-restart" } }],
     },
   );
   expect(report.faults).toMatchObject([{ failure: null }]);
