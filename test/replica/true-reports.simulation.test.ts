@@ -4,7 +4,8 @@ import { expectFluidQueue, expectReportToBeTrue, runOnThinLink } from "../suppor
 import { twoRegions } from "../support/link-use.ts";
 import { runWithTruth } from "../support/true-run.ts";
 
-test.for([1, 2])("report: agrees with the true record of scenario %i", async (seed) => {
+// In scenario 217, a probe becomes visible just before it joins those that are overdue.
+test.for([1, 2, 217])("report: agrees with the true record of scenario %i", async (seed) => {
   await expectReportToBeTrue(seed);
 });
 

@@ -34,18 +34,25 @@ interface Client {
 }
 
 interface Reader extends Client {
-  overdue: Target[];
+  overdue: Overdue[];
   /** The probes whose writes a forced failover lost. */
   readonly lost: Target[];
   polling: Promise<void> | null;
-  /** When the previous poll for the overdue probes was sent; null if it failed. */
-  polledAtMs: number | null;
+  /** The previous poll for the overdue probes. */
+  lastPoll: { readonly sentAtMs: number; readonly hasFailed: boolean };
 }
 
 interface Target {
   readonly key: readonly [string, string, number];
   readonly versionstamp: string;
   readonly ackedAtMs: number;
+}
+
+interface Overdue extends Target {
+  /** Polls from before this time did not look for it, so they did not miss it. */
+  readonly overdueAtMs: number;
+  /** When its own last read was sent; null if that failed. */
+  readonly missedAtMs: number | null;
 }
 
 interface ProbeRead {
@@ -105,7 +112,7 @@ export class VisibilityProbe {
         overdue: [],
         lost: [],
         polling: null,
-        polledAtMs: null,
+        lastPoll: { sentAtMs: Number.NEGATIVE_INFINITY, hasFailed: false },
       })),
     );
   }
@@ -183,10 +190,7 @@ export class VisibilityProbe {
       missedAtMs = read?.sentAtMs ?? null;
       await clock.sleepUntil(atMs + this.#pollMs, signal);
     }
-    if (reader.polling === null) {
-      reader.polledAtMs = missedAtMs;
-    }
-    reader.overdue.push(target);
+    reader.overdue.push({ ...target, overdueAtMs: clock.nowMs(), missedAtMs });
     reader.polling ??= this.#pollOverdue(reader);
   }
 
@@ -204,9 +208,10 @@ export class VisibilityProbe {
 
   async #checkOverdue(reader: Reader): Promise<void> {
     const [oldest] = reader.overdue;
+    const { lastPoll } = reader;
+    const sentAtMs = this.#context.clock.nowMs();
     const read = oldest && (await this.#read(reader, oldest));
-    const missedAtMs = reader.polledAtMs;
-    reader.polledAtMs = read?.sentAtMs ?? null;
+    reader.lastPoll = { sentAtMs, hasFailed: read === undefined };
     const state = read?.entry.provenance.versionstamp ?? "";
     if (oldest === undefined || read === undefined || state < oldest.versionstamp) {
       return;
@@ -217,6 +222,8 @@ export class VisibilityProbe {
       passed.map(async (target) => {
         // A later epoch may have abandoned the write.
         if (epochOf(state) === epochOf(target.versionstamp) || isShown(target, await this.#read(reader, target))) {
+          const polledAtMs = lastPoll.hasFailed ? null : lastPoll.sentAtMs;
+          const missedAtMs = lastPoll.sentAtMs < target.overdueAtMs ? target.missedAtMs : polledAtMs;
           this.#hits.push({ region: reader.region, target, read, missedAtMs });
         } else {
           reader.lost.push(target);
