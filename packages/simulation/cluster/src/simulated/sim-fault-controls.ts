@@ -39,7 +39,8 @@ export function faultControlsOf(cluster: SimParts): FaultControls {
           await datacenter.stop();
         }
         await cluster.start([datacenter]);
-        if (isRolling && datacenter.replica?.status.role !== "learner") {
+        const voters = datacenter.replica?.status.configuration.voters ?? [];
+        if (isRolling && voters.length > 1 && voters.includes(datacenter.id)) {
           await cluster.clock.sleepUntil(cluster.clock.nowMs() + REJOIN_MS, DEFAULT_RUN.signal);
         }
       }),
