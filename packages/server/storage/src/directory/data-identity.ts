@@ -54,17 +54,17 @@ export function hasFirstFormat(directory: string, identity: DataIdentity): boole
   }
 }
 
-/** Unrelated files are allowed. */
+/**
+ * Unrelated files are allowed. Another process may be creating the directory: it adds log/ with only the lock, then the identity, then
+ * the data. So the names are listed first, and log/ and the identity, which can show that a name is ours, are read afterwards.
+ */
 async function checkNew(directory: string): Promise<void> {
-  // The lock is taken before the identity is written.
+  const listed = await readdir(directory);
   const hasOnlyLock = await readdir(join(directory, "log")).then(
     (names) => names.every((name) => name === "holder"),
     () => false,
   );
-  const names = (await readdir(directory))
-    .filter((name) => FOREIGN_NAMES.test(name) && !(name === "log" && hasOnlyLock))
-    .sort();
-  // Another process may have created the directory since the caller checked.
+  const names = listed.filter((name) => FOREIGN_NAMES.test(name) && !(name === "log" && hasOnlyLock)).sort();
   if (names.length > 0 && (await readIdentity(directory)) === undefined) {
     const what = names.includes("data.mdb")
       ? "an LMDB database of another program"
