@@ -7,6 +7,7 @@ export {
   removeProtectionExemption,
   saveProtectionExemption,
 } from "./directory/protection-exemption.ts";
+export { lockForSetup } from "./directory/setup-lock.ts";
 export { RESTORING_DIRECTORY, refuseUnfinishedRestore } from "./directory/unfinished-restore.ts";
 export { FLUSH_DELAY_MS_MAX, MEMORY_MARGIN_BYTES, QUICK_FLUSH_MS_MAX } from "./limits.ts";
 export type { StateOrigin } from "./lmdb/state-directories.ts";

@@ -7,7 +7,7 @@ import { type ClusterRecord, createRecord, listForeignFiles, planCluster, writeC
 import { STORE_CONFIGURATION, STORE_IDENTITY } from "@kvorum/embedded";
 import { writeFailure } from "@kvorum/runtime/files";
 import { syncDirectory } from "@kvorum/runtime/platform";
-import { RESTORING_DIRECTORY } from "@kvorum/storage";
+import { lockForSetup, RESTORING_DIRECTORY } from "@kvorum/storage";
 import type { Topology } from "@kvorum/wan";
 import { drawRestore, type RestoreSource, restoreCluster, restoreDatacenter } from "./restore-cluster.ts";
 
@@ -35,6 +35,7 @@ export interface PreparedCluster {
 /**
  * `kvorum up --data` starts the result.
  * @throws KvorumError invalid_argument — the directory is not empty, or the backup does not exist
+ * @throws KvorumError data_locked — another command is setting up the directory
  * @throws KvorumError data_corrupt — the backup fails verification; disk_full, disk_failed
  */
 export function prepareRestoredCluster(options: PrepareOptions): Promise<PreparedCluster> {
@@ -69,11 +70,12 @@ async function restoreInto<T>(
   fill: (backup: RestoreSource, directory: string) => Promise<T>,
 ): Promise<T> {
   const directory = resolve(startDirectory, dataDirectory);
-  if (listForeignFiles(directory).length > 0) {
-    throw new KvorumError("invalid_argument", `a backup is restored into an empty directory; ${directory} is not`);
-  }
+  requireEmpty(directory);
   onProgress(null);
   const isNew = !existsSync(directory);
+  using _lock = lockForSetup(directory);
+  // Check again under the lock: another command may have filled the directory meanwhile.
+  requireEmpty(directory);
   const marker = join(directory, RESTORING_DIRECTORY);
   await mkdir(marker, { recursive: true }).catch((error: unknown) => Promise.reject(writeFailure(directory, error)));
   try {
@@ -90,5 +92,11 @@ async function restoreInto<T>(
     if (existsSync(directory)) {
       await syncDirectory(directory);
     }
+  }
+}
+
+function requireEmpty(directory: string): void {
+  if (listForeignFiles(directory).length > 0) {
+    throw new KvorumError("invalid_argument", `a backup is restored into an empty directory; ${directory} is not`);
   }
 }

@@ -115,7 +115,7 @@ function readersOf(environment: BinaryDatabase): readonly number[] {
  * descriptor when that program ends. On Windows LMDB's own locks already belong to a handle.
  * @returns a function that releases it, also where the system offers no such lock; null if it is held
  */
-function tryDescriptorLock(directory: string): (() => void) | null {
+export function tryDescriptorLock(directory: string): (() => void) | null {
   if (process.platform === "win32") {
     return () => undefined;
   }

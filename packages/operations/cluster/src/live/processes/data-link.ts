@@ -6,6 +6,7 @@ import { cp, mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { writeJsonAtomic } from "@kvorum/runtime/files";
+import { lockForSetup } from "@kvorum/storage";
 import { z } from "zod";
 import { isClusterAlive } from "./cluster-processes.ts";
 import { readClusterRecord } from "./process-site.ts";
@@ -25,18 +26,23 @@ export function followDataLink(directory: string): string {
  * Makes `directory` a link into the user's state directory, and moves a cluster that it holds there. A copy of a project gets a
  * copy of the data.
  * @param name makes the real directory recognizable
- * @throws KvorumError data_locked — the cluster is running; invalid_argument — a directory is not writable
+ * @throws KvorumError data_locked — the cluster is starting or running; invalid_argument — a directory is not writable
  */
 export async function linkDataDirectory(directory: string, name: string): Promise<void> {
+  const root = join(userStateDirectory(), "dev");
+  const refuse = (cause: unknown): never => {
+    const message = `cannot keep the data of ${directory} in ${root}: ${KvorumError.from(cause).message}`;
+    throw new KvorumError("invalid_argument", message, { cause, remedy: "name a writable directory with --data" });
+  };
+  await mkdir(directory, { recursive: true }).catch(refuse);
+  using _lock = lockForSetup(directory);
   const link = readLink(directory);
   const source = link?.directory ?? directory;
   const hasCluster = isClusterDirectory(source);
   if (hasCluster && isClusterAlive(readClusterRecord(source))) {
     throw new KvorumError("data_locked", `the cluster of ${directory} is already running; stop it with: kvorum down`);
   }
-  const root = join(userStateDirectory(), "dev");
   try {
-    await mkdir(directory, { recursive: true });
     const owner = realpathSync(directory);
     const isOwn =
       link !== undefined && existsSync(source) && (link.owner === owner || readLink(link.owner)?.directory !== source);
@@ -50,8 +56,7 @@ export async function linkDataDirectory(directory: string, name: string): Promis
     await writeJsonAtomic(join(directory, LINK_FILE), { directory: target, owner });
     await Promise.all(moved.map((entry) => rm(join(directory, entry), { recursive: true })));
   } catch (cause) {
-    const message = `cannot keep the data of ${directory} in ${root}: ${KvorumError.from(cause).message}`;
-    throw new KvorumError("invalid_argument", message, { cause, remedy: "name a writable directory with --data" });
+    refuse(cause);
   }
 }
 

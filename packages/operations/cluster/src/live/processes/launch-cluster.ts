@@ -2,12 +2,12 @@
 // until it serves, and enables the emulated WAN. A failure stops everything that was started, unless an operator must repair a detached
 // cluster.
 
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { requireOutputDirectory } from "@kvorum/runtime/files";
-import { refuseUnfinishedRestore } from "@kvorum/storage";
+import { lockForSetup, refuseUnfinishedRestore } from "@kvorum/storage";
 import type { ClusterStatus } from "../../cluster.ts";
 import { clusterFlagOf } from "../../diagnosis/situation.ts";
 import { PORT_ATTEMPTS_MAX } from "../../limits.ts";
@@ -20,6 +20,7 @@ import { saveFaults } from "../saved-faults.ts";
 import { type ClusterPlan, type ClusterSettings, createRecord, planCluster } from "./cluster-plan.ts";
 import { clearStopping } from "./cluster-processes.ts";
 import { prepareProgram } from "./compiled-code.ts";
+import { followDataLink } from "./data-link.ts";
 import { pathsOf } from "./datacenter-paths.ts";
 import { writeNodeConfig } from "./node-config.ts";
 import { NODE_PROGRAM, startNode } from "./node-process.ts";
@@ -56,14 +57,14 @@ export interface LaunchedCluster {
  * Starts a cluster and returns once it serves.
  * @throws KvorumError invalid_argument — its directory is not writable
  * @throws KvorumError port_busy — a chosen port was taken before use, five times in a row
- * @throws KvorumError data_locked — the data directory's cluster is already running
+ * @throws KvorumError data_locked — the data directory's cluster is already starting or running
  * @throws KvorumError data_mismatch — the data directory holds other datacenters than the topology, or an unfinished restore
  * @throws KvorumError unreachable — a node did not start; the message says which and why
  * @throws KvorumError no_leader — all started, none was elected
  */
 export async function launchCluster(options: LaunchOptions): Promise<LaunchedCluster> {
+  using _lock = lockDataDirectory(options);
   const plan = planCluster(options);
-  refuseUnfinishedRestore(plan.directory);
   requireOutputDirectory(plan.directory);
   for (let attempt = 1; ; attempt++) {
     try {
@@ -74,6 +75,19 @@ export async function launchCluster(options: LaunchOptions): Promise<LaunchedClu
       }
     }
   }
+}
+
+/** Returns null for a cluster without a data directory: it gets a new one, which no other command knows. */
+function lockDataDirectory({ startDirectory, dataDirectory }: ClusterSettings): Disposable | null {
+  if (dataDirectory === undefined) {
+    return null;
+  }
+  const directory = followDataLink(resolve(startDirectory, dataDirectory));
+  refuseUnfinishedRestore(directory);
+  if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) {
+    requireOutputDirectory(directory);
+  }
+  return lockForSetup(directory);
 }
 
 async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<LaunchedCluster> {

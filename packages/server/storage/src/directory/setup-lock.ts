@@ -1,0 +1,28 @@
+// One command at a time sets up a directory. Two would both find it unused, and then overwrite each other's files. The nodes' locks
+// cannot prevent that, because they are taken later.
+import { mkdirSync } from "node:fs";
+import { KvorumError } from "@kvorum/base";
+import { diskErrorFrom } from "../disk/disk-error.ts";
+import { tryDescriptorLock } from "./kernel-lock.ts";
+
+/**
+ * Creates the directory if needed, and locks it without adding a file. Inspect its contents only after this call.
+ * @throws KvorumError data_locked, disk_full, disk_failed
+ */
+export function lockForSetup(directory: string): Disposable {
+  let release: (() => void) | null;
+  try {
+    mkdirSync(directory, { recursive: true });
+    release = tryDescriptorLock(directory);
+  } catch (error) {
+    throw diskErrorFrom(error, { attempt: "set up the data directory", directory });
+  }
+  if (release === null) {
+    throw new KvorumError(
+      "data_locked",
+      `cannot use ${directory}: another command is starting a cluster or restoring a backup there`,
+      { remedy: "wait for that command, or name another directory with --data" },
+    );
+  }
+  return { [Symbol.dispose]: release };
+}
