@@ -6,6 +6,7 @@ import { KvorumError } from "@kvorum/base";
 import { listForeignFiles } from "@kvorum/cluster";
 import type { StateChunk } from "@kvorum/protocol";
 import type { Submitter } from "@kvorum/sdk";
+import { refuseUnfinishedRestore } from "@kvorum/storage";
 import { Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withSubmitter } from "../frame/client.ts";
@@ -46,6 +47,7 @@ export async function findStore(
   if (hasStoreIdentity(directory) || (mayCreate && listForeignFiles(directory).length === 0)) {
     return directory;
   }
+  refuseUnfinishedRestore(directory);
   const found = stats === undefined ? "nothing is there" : "it holds something else, and was left unchanged";
   throw new KvorumError("invalid_argument", `--embedded: ${embedded} is not an embedded store: ${found}`);
 }

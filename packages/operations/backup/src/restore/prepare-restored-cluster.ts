@@ -5,7 +5,7 @@ import { join, resolve } from "node:path";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { type ClusterRecord, createRecord, listForeignFiles, planCluster, writeClusterRecord } from "@kvorum/cluster";
 import { STORE_CONFIGURATION, STORE_IDENTITY } from "@kvorum/embedded";
-import { writeFailure } from "@kvorum/runtime/files";
+import { requireOutputDirectory, writeFailure } from "@kvorum/runtime/files";
 import { syncDirectory } from "@kvorum/runtime/platform";
 import { lockForSetup, RESTORING_DIRECTORY } from "@kvorum/storage";
 import type { Topology } from "@kvorum/wan";
@@ -34,7 +34,7 @@ export interface PreparedCluster {
 
 /**
  * `kvorum up --data` starts the result.
- * @throws KvorumError invalid_argument — the directory is not empty, or the backup does not exist
+ * @throws KvorumError invalid_argument — the directory is not empty or not writable, or the backup does not exist
  * @throws KvorumError data_locked — another command is setting up the directory
  * @throws KvorumError data_corrupt — the backup fails verification; disk_full, disk_failed
  */
@@ -71,6 +71,7 @@ async function restoreInto<T>(
 ): Promise<T> {
   const directory = resolve(startDirectory, dataDirectory);
   requireEmpty(directory);
+  requireOutputDirectory(directory);
   onProgress(null);
   const isNew = !existsSync(directory);
   using _lock = lockForSetup(directory);
