@@ -63,7 +63,7 @@ testOnNodes(NODES, "plain JavaScript has a store and a cluster", async (node, ma
   expect(version.output).toMatch(`v${major}.`);
   expect(await project.run(["node", "embedded.mjs"], node)).toEqual({
     exitCode: 0,
-    output: "Ada true disk_failed\n",
+    output: "Ada true data_mismatch\n",
   });
   expect(await project.run(["node", "emulated.mjs"], node)).toEqual({ exitCode: 0, output: "null 12\n" });
 });

@@ -14,7 +14,8 @@ export {
   type RouteOpenKvOptions,
   routeOpenKv,
 } from "@kvorum/sim-cluster/routing";
-export { openDenoPath, storeFolderOf } from "./open-deno-path.ts";
+export { openDenoPath } from "./open-deno-path.ts";
 export { openKv } from "./open-kv.ts";
 export { STORE_CONFIGURATION } from "./store/local-replica.ts";
 export { openFolderReplica, openFolderStore, openMemoryStore, STORE_IDENTITY } from "./store/local-store.ts";
+export { storeFolderOf } from "./store/store-path.ts";

@@ -147,8 +147,8 @@ test("openKv: a directory in use by another process is rejected, naming that pro
   });
 });
 
-test("openKv: a cluster's data directory, or a file, is not opened", async () => {
-  await expect(openKv(PROGRAM)).rejects.toMatchObject({ code: "disk_failed" });
+test("openKv: another program's file is not opened", async () => {
+  await expect(openKv(PROGRAM)).rejects.toMatchObject({ code: "data_mismatch" });
 });
 
 test("openKv: in-memory stores are isolated from each other", async () => {

@@ -1,7 +1,5 @@
 // The lifecycle of an in-process store, from files to submitter: opened completely or not at all, and closed in
 // dependency order.
-import { realpathSync } from "node:fs";
-import { mkdir } from "node:fs/promises";
 import { createPrng, KvorumError } from "@kvorum/base";
 import type { Submitter } from "@kvorum/sdk";
 import {
@@ -11,12 +9,14 @@ import {
   type LmdbStores,
   openLmdbStores,
   openMemoryStores,
+  refuseClusterDirectory,
   refuseUnfinishedRestore,
   type Stores,
 } from "@kvorum/storage";
 import { DIRECTORY_SETTINGS, MEMORY_SETTINGS } from "../limits.ts";
 import { LOCAL_DATACENTER } from "./local-replica.ts";
 import { SharedReplica, untilRecovered } from "./shared-replica.ts";
+import { provideStoreFolder } from "./store-path.ts";
 
 /** Marks a directory as embedded, so that it is never used as a cluster's datacenter, or vice versa. */
 export const STORE_IDENTITY: DataIdentity = { cluster: "embedded", datacenter: LOCAL_DATACENTER };
@@ -43,7 +43,7 @@ export async function openMemoryStore(): Promise<Submitter> {
 /**
  * Opens a store in a directory, creating it if missing. All callers in this process share it.
  * @throws KvorumError data_locked — it is open in another process
- * @throws KvorumError data_mismatch — the directory holds a cluster's datacenter, an unfinished restore, or other data
+ * @throws KvorumError data_mismatch — the directory holds a cluster, a datacenter, an unfinished restore, or other data
  * @throws KvorumError data_corrupt, disk_full, disk_failed
  */
 export async function openFolderStore(directory: string): Promise<Submitter> {
@@ -54,7 +54,7 @@ export async function openFolderStore(directory: string): Promise<Submitter> {
 export async function openFolderReplica(
   directory: string,
 ): Promise<{ readonly submitter: Submitter; readonly replica: SharedReplica }> {
-  const path = await realPathOf(directory);
+  const path = provideStoreFolder(directory);
   for (;;) {
     const opening = open.get(path) ?? openDirectory(path);
     const replica = await opening;
@@ -119,16 +119,6 @@ async function joinWhenRecovered(replica: SharedReplica): Promise<Submitter> {
   }
 }
 
-async function realPathOf(directory: string): Promise<string> {
-  try {
-    await mkdir(directory, { recursive: true });
-    // The native version also returns the canonical case on a case-insensitive file system.
-    return realpathSync.native(directory);
-  } catch (error) {
-    throw new KvorumError("disk_failed", `open ${directory}: ${KvorumError.from(error).message}`, { cause: error });
-  }
-}
-
 function holderFrom({ pid }: KvorumError["details"]): string {
   if (pid === undefined) {
     return "a process of another container";
@@ -138,6 +128,10 @@ function holderFrom({ pid }: KvorumError["details"]): string {
 
 async function openStoresIn(directory: string): Promise<LmdbStores> {
   refuseUnfinishedRestore(directory);
+  // A store that an earlier release created in a cluster's directory must still open.
+  if (!hasIdentity(directory)) {
+    refuseClusterDirectory(directory);
+  }
   try {
     return await openLmdbStores({
       isAlone: true,

@@ -6,14 +6,13 @@ import { cp, mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { writeJsonAtomic } from "@kvorum/runtime/files";
-import { lockForSetup } from "@kvorum/storage";
+import { CLUSTER_LINK_FILE, lockForSetup } from "@kvorum/storage";
 import { z } from "zod";
 import { isClusterAlive } from "./cluster-processes.ts";
 import { readClusterRecord } from "./process-site.ts";
 import { isClusterDirectory } from "./record-file.ts";
 import { userStateDirectory } from "./started-clusters.ts";
 
-const LINK_FILE = "location.json";
 /** `owner` is where the link was written. It tells a copy of the project from the original. */
 const linkSchema = z.object({ directory: z.string(), owner: z.string() });
 
@@ -53,7 +52,7 @@ export async function linkDataDirectory(directory: string, name: string): Promis
     }
     // The link is written between the copy and the removal, so that an interruption loses nothing.
     const moved = hasCluster && link === undefined ? await readdir(directory) : [];
-    await writeJsonAtomic(join(directory, LINK_FILE), { directory: target, owner });
+    await writeJsonAtomic(join(directory, CLUSTER_LINK_FILE), { directory: target, owner });
     await Promise.all(moved.map((entry) => rm(join(directory, entry), { recursive: true })));
   } catch (cause) {
     refuse(cause);
@@ -61,7 +60,7 @@ export async function linkDataDirectory(directory: string, name: string): Promis
 }
 
 function readLink(directory: string): z.infer<typeof linkSchema> | undefined {
-  const file = join(directory, LINK_FILE);
+  const file = join(directory, CLUSTER_LINK_FILE);
   try {
     return existsSync(file) ? linkSchema.parse(JSON.parse(readFileSync(file, "utf8"))) : undefined;
   } catch (cause) {

@@ -5,6 +5,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { codeOf, KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { writeJsonAtomic } from "@kvorum/runtime/files";
+import { CLUSTER_RECORD_FILE } from "@kvorum/storage";
 import { createTopology } from "@kvorum/wan";
 import { z } from "zod";
 import type { ClusterRecord } from "../cluster-record.ts";
@@ -13,8 +14,6 @@ import { nodeSettingsSchema } from "../node-settings.ts";
 /** The record without its site. */
 type RecordDocument = Omit<ClusterRecord, "site">;
 
-const RECORD_FILE = "cluster.json";
-
 const datacenterNames = z.array(z.string().transform(parseDatacenterId));
 const recordSchema = z.object({
   id: z.string(),
@@ -22,7 +21,7 @@ const recordSchema = z.object({
   startedAtMs: z.number(),
   launcherPid: z.number().int().nullable(),
   seed: z.number().int(),
-  topology: z.unknown().transform((value) => createTopology(value, { source: RECORD_FILE })),
+  topology: z.unknown().transform((value) => createTopology(value, { source: CLUSTER_RECORD_FILE })),
   datacenters: z.array(
     z.object({
       datacenter: z.string().transform(parseDatacenterId),
@@ -40,7 +39,7 @@ const recordSchema = z.object({
 
 /** Whether `directory` is the directory of a cluster, running or not. */
 export function isClusterDirectory(directory: string): boolean {
-  return existsSync(join(directory, RECORD_FILE));
+  return existsSync(join(directory, CLUSTER_RECORD_FILE));
 }
 
 /**
@@ -49,12 +48,15 @@ export function isClusterDirectory(directory: string): boolean {
  * @throws KvorumError invalid_config — it was not written by this version of kvorum
  */
 export function readRecordDocument(directory: string): RecordDocument {
-  const file = join(directory, RECORD_FILE);
+  const file = join(directory, CLUSTER_RECORD_FILE);
   try {
     return { ...recordSchema.parse(JSON.parse(readFileSync(file, "utf8"))), directory };
   } catch (cause) {
     if (codeOf(cause) === "ENOENT" || codeOf(cause) === "ENOTDIR") {
-      throw new KvorumError("cluster_not_found", `${directory} holds no cluster: there is no ${RECORD_FILE} in it`);
+      throw new KvorumError(
+        "cluster_not_found",
+        `${directory} holds no cluster: there is no ${CLUSTER_RECORD_FILE} in it`,
+      );
     }
     throw new KvorumError("invalid_config", `${file} is not a cluster record that this version can read`, { cause });
   }
@@ -66,5 +68,5 @@ export function writeClusterRecord({
   access: _access,
   ...document
 }: ClusterRecord): Promise<void> {
-  return writeJsonAtomic(join(directory, RECORD_FILE), document);
+  return writeJsonAtomic(join(directory, CLUSTER_RECORD_FILE), document);
 }

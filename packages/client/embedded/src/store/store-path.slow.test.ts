@@ -4,7 +4,7 @@ import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterAll, expect, test, vi } from "vitest";
-import { storeFolderOf } from "./open-deno-path.ts";
+import { storeFolderOf } from "./store-path.ts";
 
 const directory = fs.mkdtempSync(join(tmpdir(), "kvorum-deno-path-"));
 afterAll(() => fs.rmSync(directory, { recursive: true }));
