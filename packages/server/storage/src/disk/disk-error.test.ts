@@ -27,6 +27,10 @@ test.each([
   });
 });
 
+test.each(["EACCES", "EPERM", constants.errno.EACCES])("disk error: the remedy for %s is a permission", (code) => {
+  expect(diskErrorFrom(errorWithCode(code), CONTEXT).remedy).toContain("permission");
+});
+
 test("disk error: a KvorumError is passed through", () => {
   const error = new KvorumError("data_locked", "taken");
   expect(diskErrorFrom(error, CONTEXT)).toBe(error);

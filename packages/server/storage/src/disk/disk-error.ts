@@ -10,6 +10,7 @@ const LMDB_PAGE_NOTFOUND = -30797;
 const LMDB_INVALID = -30793;
 const CORRUPT_CODES: ReadonlySet<unknown> = new Set([LMDB_CORRUPTED, LMDB_PAGE_NOTFOUND, LMDB_INVALID]);
 const FULL_CODES: ReadonlySet<unknown> = new Set(["ENOSPC", "EDQUOT", constants.errno.ENOSPC, constants.errno.EDQUOT]);
+const DENIED_CODES: ReadonlySet<unknown> = new Set(["EACCES", "EPERM", constants.errno.EACCES, constants.errno.EPERM]);
 const WRITING_CALLS: ReadonlySet<unknown> = new Set(["write", "writev", "open", "mkdir", "copyfile"]);
 
 /**
@@ -28,6 +29,10 @@ export function diskErrorFrom(
   const code = codeOf(thrown);
   if (CORRUPT_CODES.has(code)) {
     return new KvorumError("data_corrupt", message, { cause: thrown });
+  }
+  if (DENIED_CODES.has(code)) {
+    const remedy = "give this user permission to read and write the directory and its files";
+    return new KvorumError("disk_failed", message, { cause: thrown, remedy });
   }
   const full = FULL_CODES.has(code) || (code === constants.errno.EIO && isFull(context.directory));
   return new KvorumError(full ? "disk_full" : "disk_failed", message, { cause: thrown });
