@@ -4,6 +4,7 @@ import { mustExist } from "@kvorum/base";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { MemorySubmitter } from "./testing/memory-submitter.ts";
 import { openMemoryKv } from "./testing/open-memory-kv.ts";
+import { withOwnTimers } from "./testing/own-timers.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -183,16 +184,17 @@ test("listenQueue: every database has a queue of its own", async () => {
   kv.close();
 });
 
-test("listenQueue: resolves when the kv closes, and is then rejected with Deno's message", async () => {
-  const { kv, submitter } = openMemoryKv();
-  const listening = [kv.listenQueue(() => undefined), kv.session().listenQueue(() => undefined)];
-  await vi.advanceTimersByTimeAsync(100);
-  kv.close();
-  await Promise.all(listening);
-  await expect(kv.listenQueue(() => undefined)).rejects.toThrow(new Error("Queue already closed"));
-  await submitter.store.stop();
-  expect(vi.getTimerCount()).toBe(0);
-});
+test("listenQueue: resolves when the kv closes, and is then rejected with Deno's message", () =>
+  withOwnTimers(async () => {
+    const { kv, submitter } = openMemoryKv();
+    const listening = [kv.listenQueue(() => undefined), kv.session().listenQueue(() => undefined)];
+    await vi.advanceTimersByTimeAsync(100);
+    kv.close();
+    await Promise.all(listening);
+    await expect(kv.listenQueue(() => undefined)).rejects.toThrow(new Error("Queue already closed"));
+    await submitter.store.stop();
+    expect(vi.getTimerCount()).toBe(0);
+  }));
 
 test("enqueue: an invalid delay or schedule is rejected with Deno's message", async () => {
   const { kv, submitter } = openMemoryKv();

@@ -12,6 +12,7 @@ import {
   PING_TIMEOUT_MS,
   SESSION_IDLE_MS,
 } from "../limits.ts";
+import { withOwnTimers } from "../testing/own-timers.ts";
 import { createThreeRegions, errorOf, open, passing } from "../testing/virtual-client.ts";
 
 beforeEach(() => {
@@ -399,18 +400,19 @@ test("refusals: non-retryable errors are not retried", async () => {
   kv.close();
 });
 
-test("close: in-flight operations end immediately, a sent commit with an unknown outcome, and no timer is left", async () => {
-  const cluster = createThreeRegions();
-  const kv = await open(cluster);
-  const results = Promise.allSettled([kv.get(["a"]), kv.set(["a"], 1)]);
-  await vi.advanceTimersByTimeAsync(1);
-  kv.close();
-  const [read, commit] = await results;
-  expect(read).toMatchObject({ reason: expect.any(BadResource) });
-  expect(commit).toMatchObject({ reason: { code: "outcome_unknown" } });
-  expect(kv.connectedDatacenter).toBe(null);
-  await vi.advanceTimersByTimeAsync(5_000);
-  await cluster.store.stop();
-  expect(vi.getTimerCount()).toBe(0);
-  expect(cluster.sessionsOpen).toBe(0);
-});
+test("close: in-flight operations end immediately, a sent commit with an unknown outcome, and no timer is left", () =>
+  withOwnTimers(async () => {
+    const cluster = createThreeRegions();
+    const kv = await open(cluster);
+    const results = Promise.allSettled([kv.get(["a"]), kv.set(["a"], 1)]);
+    await vi.advanceTimersByTimeAsync(1);
+    kv.close();
+    const [read, commit] = await results;
+    expect(read).toMatchObject({ reason: expect.any(BadResource) });
+    expect(commit).toMatchObject({ reason: { code: "outcome_unknown" } });
+    expect(kv.connectedDatacenter).toBe(null);
+    await vi.advanceTimersByTimeAsync(5_000);
+    await cluster.store.stop();
+    expect(vi.getTimerCount()).toBe(0);
+    expect(cluster.sessionsOpen).toBe(0);
+  }));

@@ -29,13 +29,15 @@ function listSchedules(reads: number, steps: number): number[][] {
       ).flat();
 }
 
-/** Returns a mock that is called before each read of a file or directory, until the test ends. */
-function observeReads() {
+/** Returns a mock that is called before each read below `root`, until the test ends. */
+function observeReads(root: string) {
   const beforeRead = vi.fn();
   for (const name of ["readdir", "readFile"] as const) {
     const read = fs[name];
     vi.spyOn(fs, name).mockImplementation((...parameters: unknown[]) => {
-      beforeRead();
+      if (String(parameters[0]).startsWith(root)) {
+        beforeRead();
+      }
       return Reflect.apply(read, fs, parameters);
     });
   }
@@ -49,7 +51,7 @@ function observeReads() {
 
 test("checkIdentity: a directory that another process is creating is accepted in every interleaving", async () => {
   await using temporary = await createTemporaryDirectory();
-  const beforeRead = observeReads();
+  const beforeRead = observeReads(temporary.path);
   const refused: number[][] = [];
   const readCounts: number[] = [];
   for (const schedule of listSchedules(READS_MAX, STEPS.length)) {
