@@ -10,9 +10,6 @@ import { type ClusterRecord, grpcAddressOf } from "./cluster-record.ts";
 import { readStatusOver } from "./cluster-status.ts";
 import { situationOf } from "./read-situation.ts";
 
-/** An unused key: deleting it exercises the full write path and leaves no data. */
-const READY_KEY = ["kvorum", "ready"];
-
 /** Whether `awaitReady` has failed because the nodes' data disagree. The nodes must run for the error's remedy. */
 export function needsOperator(thrown: unknown): thrown is KvorumError {
   return thrown instanceof KvorumError && thrown.details.needsOperator === true;
@@ -72,7 +69,8 @@ async function commitOnce(record: ClusterRecord): Promise<void> {
     timeoutMs: CLUSTER_READY_TIMEOUT_MS,
     ...record.access,
   });
-  await kv.delete(READY_KEY);
+  // An empty commit takes the full write path, and touches no key of a restarted cluster.
+  await kv.atomic().commit();
 }
 
 function allCaughtUp({ leader, datacenters }: ClusterStatus): boolean {
