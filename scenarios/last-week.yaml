@@ -11,6 +11,7 @@ description: >-
   The objective allows lag above one second in Singapore for 1% of the week, which is 100 minutes. How much of that does twice
   last week's traffic use?
 clocks: [sim]
+temporaryDatabase: true
 topology:
   extends: deploy
   links:

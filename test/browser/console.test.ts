@@ -67,7 +67,9 @@ test("console: the CLI reads a value written on the page, as literal text", asyn
   await page.getByRole("textbox", { name: "Value that client A writes" }).fill(text);
   await page.getByRole("button", { name: "Write", exact: true }).first().click();
   await page.getByRole("button", { name: /onerror.*saved in/ }).waitFor();
-  expect(await workplace.json("get", JSON.stringify([text]))).toMatchObject({ value: text });
+  const { databases } = await workplace.json<{ databases: { name: string }[] }>("database", "list");
+  const database = databases.findLast(({ name }) => name.startsWith("kvorum-console."))?.name ?? "missing";
+  expect(await workplace.json("get", JSON.stringify([text]), "--database", database)).toMatchObject({ value: text });
   expect(await page.locator("img").count()).toBe(0);
   expect(errorOutput).toEqual([]);
 });

@@ -4,7 +4,15 @@ import type { HistoryEvent } from "@kvorum/checker";
 import { LiveCluster, mustFindCluster, type NodeSettings, readClusterStatus, TemporaryCluster } from "@kvorum/cluster";
 import { tuneGarbageCollector } from "@kvorum/runtime";
 import { importSampling } from "@kvorum/sampling";
-import { type Progress, type Report, requireScale, runScenario, type Scenario } from "@kvorum/scenario";
+import {
+  type Progress,
+  type Report,
+  type RunOptions,
+  requireScale,
+  runScenario,
+  type Scenario,
+} from "@kvorum/scenario";
+import { explainRefusal, runOnExistingCluster } from "@kvorum/scenario/isolation";
 import type { LoadedScenario } from "@kvorum/scenario/loading";
 import { requireCapabilities } from "@kvorum/scenario/loading";
 import { createSimCluster } from "@kvorum/sim-cluster";
@@ -24,6 +32,8 @@ export interface ClockedRun {
   readonly onProgress?: (progress: Progress) => void;
   /** Before and after the run itself. */
   readonly onMessage?: (message: string) => void;
+  /** Unlike a message, a warning stays on the screen. */
+  readonly onWarning?: (text: string) => void;
   readonly onHistoryEvent?: ((event: HistoryEvent) => void) | undefined;
   /** Receives the console URL of a live run; without it no console is served. */
   readonly onPage?: (url: string) => void;
@@ -54,7 +64,9 @@ export async function runLive(context: CliContext, run: ClockedRun, named: strin
   requireScale(run.loaded.scenario, 1);
   if (named !== undefined) {
     const record = mustFindCluster(context.directory, named);
-    const { primaryRegion } = await readClusterStatus(record);
+    const { primaryRegion } = await readClusterStatus(record).catch((thrown: unknown) => {
+      throw explainRefusal(thrown);
+    });
     await requireCapabilities({ record, primaryRegion }, run.loaded);
     await using cluster = new LiveCluster(record);
     if (record.site.kind === "hosts" && !(await cluster.links()).enabled) {
@@ -62,7 +74,8 @@ export async function runLive(context: CliContext, run: ClockedRun, named: strin
         "the emulated WAN is off: links are real, and latencies include the network path from this machine to each region",
       );
     }
-    return await runWatched(run, cluster);
+    const { onWarning = () => {} } = run;
+    return await runWatched(run, cluster, (options) => runOnExistingCluster(cluster, { ...options, onWarning }));
   }
   const { scenario, topology } = run.loaded;
   const { onMessage = () => {} } = run;
@@ -75,17 +88,21 @@ export async function runLive(context: CliContext, run: ClockedRun, named: strin
     onProgress: onMessage,
   });
   await using cluster = new LiveCluster(temporary.record);
-  const report = await runWatched(run, cluster);
+  const report = await runWatched(run, cluster, runScenario);
   onMessage("stopping the cluster");
   return report;
 }
 
 /** The console shows the run's progress, and finally its check results. */
-async function runWatched(run: ClockedRun, cluster: LiveCluster): Promise<Report> {
+async function runWatched(
+  run: ClockedRun,
+  cluster: LiveCluster,
+  execute: (options: RunOptions) => Promise<Report>,
+): Promise<Report> {
   const options = { ...runOptions(run), cluster };
   const { onPage, onProgress, onMessage = () => {} } = run;
   if (onPage === undefined || !isPageWanted()) {
-    return await runScenario(options);
+    return await execute(options);
   }
   const { startConsole } = await import("@kvorum/console/server");
   await using shown = await startConsole({ cluster, port: null, onMessage });
@@ -93,7 +110,7 @@ async function runWatched(run: ClockedRun, cluster: LiveCluster): Promise<Report
   onPage(url);
   scenarios.begin(options.scenario.title ?? options.scenario.name);
   try {
-    const report = await runScenario({
+    const report = await execute({
       ...options,
       onProgress: (progress) => {
         scenarios.progress(progress);

@@ -68,6 +68,7 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
       interruption,
       onProgress: (progress) => view.show(progress),
       onMessage: (message) => view.message(message),
+      onWarning: warn,
       onHistoryEvent: history?.write,
       onPage: (url) => {
         view.clear();

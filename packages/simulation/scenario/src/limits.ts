@@ -181,6 +181,8 @@ export const BUSY_WAKE_DELAY_MS = 3;
 
 /** How long a replica that lacks the last commit may make no progress before the run is marked, in ms. */
 export const QUIESCE_TIMEOUT_MS = 15_000;
+/** How long a run waits for other clients to pause, so that it can compare the replicas' states, in ms: several round trips. */
+export const QUIESCE_SHARED_MS = 2_000;
 /**
  * The run waits for a replica that makes progress for at most this multiple of the duration of the load. That suffices for
  * a link whose capacity is a fifth of the demand.
@@ -221,6 +223,17 @@ export const REPORTED_VIOLATIONS_MAX = 10;
 
 /** Backoff after a probe's failed read, in ms: a client that fails immediately must not cause a busy loop. */
 export const PROBE_RETRY_MS = 100;
+/** The lease that tells other machines that temporary databases are in use. */
+export const DATABASE_LEASE = {
+  /** A killed run's databases remain this long. A console's are small, and frequent renewals would show in its charts. */
+  durationMs: { run: 15_000, console: 1_800_000 },
+  /** Renewals per duration, so that the lease outlasts an election or a failover. */
+  renewals: 3,
+  /** Backoff after a failed renewal. */
+  retryMs: 250,
+  /** A lease also expires during an outage. Its owner gets this long to renew it once the cluster answers again. */
+  graceMs: 3_000,
+} as const;
 /** First part of the keys that probes write. */
 export const PROBE_KEY_PART = "kvorum-probe";
 /** Probes per second: each polls every region as fast as responses arrive, so more would add significant load. */

@@ -7,6 +7,7 @@ export {
   obeyControlFiles,
   signalByFile,
 } from "./control-files.ts";
+export { livenessOf, type ProcessIdentity, readProcessIdentity } from "./process-identity.ts";
 export { findProcessInfo, hasProcessTable, type ProcessInfo, signalProcess } from "./process-table.ts";
 export { formatExport } from "./shell-syntax.ts";
 export { syncDirectory } from "./sync-directory.ts";

@@ -61,12 +61,13 @@ function kindsOf(step: Scenario["timeline"][number]): readonly FaultName[] {
   return step.kind === "random" ? step.kinds : [step.fault.kind];
 }
 
+export function hasForcedFailover({ timeline }: Scenario): boolean {
+  return timeline.some((step) => step.kind !== "random" && step.fault.kind === "failover" && step.fault.force);
+}
+
 /** Without a lost-write certificate, such a scenario cannot pass. */
-function problemOfForcedFailovers({ site }: ClusterRecord, { timeline }: Scenario): string | null {
-  const isForced = timeline.some(
-    (step) => step.kind !== "random" && step.fault.kind === "failover" && step.fault.force,
-  );
-  return isForced && site.kind === "containers"
+function problemOfForcedFailovers({ site }: ClusterRecord, scenario: Scenario): string | null {
+  return hasForcedFailover(scenario) && site.kind === "containers"
     ? "its forced failover reads lost writes from the old voters' disks, which are not on this machine's file system; omit --cluster"
     : null;
 }

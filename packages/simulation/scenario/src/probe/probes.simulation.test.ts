@@ -189,6 +189,7 @@ test("traces: a write is drawn from its client through the leader to every regio
   const { spaceTimes, staleGroups, breaches } = await collectTraces(cluster, {
     ...load,
     writes: context.writes,
+    isOfRun: () => true,
     clientNameOf: () => "a client of the test",
   });
   const [ordinary, ...missed] = spaceTimes;

@@ -40,6 +40,8 @@ export interface RecordedClient {
   readonly region: string;
   /** Clients that pass a bookmark on share this name. Default: a session of its own. */
   readonly session?: string | undefined;
+  /** Its operations are redirected to a database that the range reads of other clients do not cover. */
+  readonly isSeparate?: boolean;
 }
 
 /** Thrown by a queue handler that fails on purpose; it is not printed. */
@@ -49,6 +51,7 @@ interface Client {
   readonly name: string;
   readonly region: string;
   readonly session: string;
+  readonly isSeparate: boolean;
   clientId: ClientId | "";
   /** The SDK numbers commits in the order of submission. */
   commits: number;
@@ -82,7 +85,7 @@ export class ClientHistory {
 
   /** @param open opens a client with this observer, on a connection of its own */
   async record(
-    { region, session }: RecordedClient,
+    { region, session, isSeparate = false }: RecordedClient,
     open: (observer: KvObserver) => Promise<ClusterKv>,
   ): Promise<ClusterKv> {
     const name = `${region}/${++this.#clients}`;
@@ -90,6 +93,7 @@ export class ClientHistory {
       name,
       region,
       session: session ?? name,
+      isSeparate,
       clientId: "",
       commits: 0,
       inFlight: 0,
@@ -140,7 +144,7 @@ export class ClientHistory {
   }
 
   #invokeCommit(client: Client, write: AtomicWrite, { method }: KvCall): Complete {
-    if (!write.database) {
+    if (!write.database && !client.isSeparate) {
       this.#learnKeys(write);
     }
     const checks = write.checks.map(({ key, versionstamp }) => ({

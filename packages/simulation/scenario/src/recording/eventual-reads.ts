@@ -37,7 +37,7 @@ export class EventualReads {
         observer.roundTrip(operation, call, async (sent) => {
           const sentAtMs = this.#clock.nowMs();
           const outcome = await send(sent);
-          this.#add(operation, outcome, { region, sentAtMs });
+          this.#add(sent, outcome, { region, sentAtMs });
           return outcome;
         }),
     };

@@ -335,6 +335,12 @@ function expected(expectations: readonly Expectation[], measurements: CheckedMet
   return expectations.map((expectation) => verifyExpectation(expectation, measurements));
 }
 
+const DROPPED_CHECK: Check = {
+  name: "run: kept its temporary databases",
+  ok: false,
+  detail: "another client dropped them, as a run does when their lease has expired: the results are invalid",
+};
+
 /** What every run must satisfy, whatever its scenario expects. */
 function runChecks(findings: Findings, topology: Topology, isSampled: boolean): readonly Check[] {
   const { acknowledged, lost, lostUncertified } = durabilityOf(findings);
@@ -342,7 +348,10 @@ function runChecks(findings: Findings, topology: Topology, isSampled: boolean): 
   const ofSample = (check: Check): Check =>
     isSampled ? { ...check, detail: `in the simulated part, ${check.detail}` } : check;
   const failed = faults.filter(({ failure }) => failure !== null);
-  const { quiesceFailures } = findings;
+  const { quiesceFailures, sharing } = findings;
+  const caughtUp = sharing.isStillWritten
+    ? "the replicas caught up with the run; other clients kept writing, so not all states were compared"
+    : "the replicas converged";
   const { unread } = findings.lost;
   const isDurable = ofSample({
     name: "durability: every acknowledged write is in the log, or on the certificate of a forced failover",
@@ -358,7 +367,7 @@ function runChecks(findings: Findings, topology: Topology, isSampled: boolean): 
     {
       name: "replicas: healed and caught up in the end, every eventual read judged",
       ok: quiesceFailures.length === 0,
-      detail: quiesceFailures.length === 0 ? "the replicas converged" : quiesceFailures.join("; "),
+      detail: quiesceFailures.length === 0 ? caughtUp : quiesceFailures.join("; "),
     },
     ...(faults.length === 0
       ? []
@@ -370,6 +379,7 @@ function runChecks(findings: Findings, topology: Topology, isSampled: boolean): 
               failed[0] === undefined ? formatCount(faults.length, "fault") : `${failed[0].kind}: ${failed[0].failure}`,
           },
         ]),
+    ...(sharing.wasDropped ? [DROPPED_CHECK] : []),
     ...findings.drivers.flatMap(({ checks }) => checks).map(ofSample),
     ...functionChecks(findings.script?.functions.records ?? []),
     ...(findings.script?.notes.checks ?? []),

@@ -35,6 +35,8 @@ export interface Findings {
   readonly reconnections: Reconnections["regions"];
   readonly recorder: RunRecorder;
   readonly nodeMeasurements: readonly NodeMeasurements[];
+  /** How the other clients of an existing cluster affected the run. */
+  readonly sharing: Readonly<Record<"hasJoinedAudit" | "isStillWritten" | "wasDropped", boolean>>;
   readonly quorums: readonly JournalQuorum[];
   /** What kept the cluster from quiescing, and what could not be healed. */
   readonly quiesceFailures: readonly string[];

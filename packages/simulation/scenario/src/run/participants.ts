@@ -15,16 +15,23 @@ import type { Scenario } from "../schema/scenario-schema.ts";
 import { type OpenOptions, ScriptRun } from "../script/script-run.ts";
 import type { ClientRequest, WorkloadContext, WorkloadDriver } from "../workload/workload-driver.ts";
 import { WORKLOAD_KINDS } from "../workload/workload-schema.ts";
+import type { Isolation } from "./isolation-port.ts";
 
 export interface ParticipantsOptions {
   readonly scenario: Scenario;
   readonly cluster: Cluster;
   readonly recorder: RunRecorder;
   readonly history: ClientHistory;
+  readonly isolation: Isolation | undefined;
   readonly seed: number;
   readonly isSampled: boolean;
   readonly hasPlay: boolean;
   readonly signal: AbortSignal;
+}
+
+interface ClientRole extends OpenOptions {
+  /** Kvorum chose its keys, so on an existing cluster it uses a temporary database whatever the scenario says. */
+  readonly isAlwaysIsolated?: boolean | undefined;
 }
 
 export class Participants {
@@ -58,10 +65,12 @@ export class Participants {
     const names = workloadNamesOf(scenario);
     this.drivers = scenario.workloads.map((workload, i) => {
       const name = names[i] ?? workload.kind;
-      return WORKLOAD_KINDS[workload.kind].createDriver(workload, name, this.#contextFor(`workload-${i}`));
+      const kind = WORKLOAD_KINDS[workload.kind];
+      const role = { isAlwaysIsolated: kind.hasOwnDatabase };
+      return kind.createDriver(workload, name, this.#contextFor(`workload-${i}`, role));
     });
     const { timeToVisible, availability } = scenario.probes;
-    const context = this.#contextFor("probe");
+    const context = this.#contextFor("probe", { isProbe: true, isAlwaysIsolated: true });
     this.visibility = timeToVisible === undefined ? null : new VisibilityProbe(timeToVisible, context);
     this.availability =
       availability === undefined ? null : new AvailabilityProbe(availability, context, options.cluster);
@@ -84,12 +93,16 @@ export class Participants {
     return this.#namesById.get(id);
   }
 
-  async #open(request: ClientRequest, { isProbe = false, wrap }: OpenOptions): Promise<ClusterKv> {
-    const { cluster, history } = this.#options;
-    const client: ClusterKv = await history.record(request, (historyObserver) => {
+  async #open(request: ClientRequest, { isProbe = false, isAlwaysIsolated, wrap }: ClientRole): Promise<ClusterKv> {
+    const { cluster, history, scenario } = this.#options;
+    const isolation = isAlwaysIsolated || scenario.temporaryDatabase ? this.#options.isolation : undefined;
+    const isSeparate = isolation !== undefined && !scenario.temporaryDatabase;
+    const client: ClusterKv = await history.record({ ...request, isSeparate }, (historyObserver) => {
+      // The history needs the scenario's database names. The eventual reads need the cluster's, which the journals have.
+      const redirected = isolation?.redirecting(historyObserver) ?? historyObserver;
       const observer = isProbe
-        ? historyObserver
-        : this.reconnections.recording(request.region, this.reads.recording(request.region, historyObserver));
+        ? redirected
+        : this.reconnections.recording(request.region, this.reads.recording(request.region, redirected));
       return cluster.openClient({
         ...request,
         timeoutMs: OPERATION_TIMEOUT_MS,
@@ -115,7 +128,7 @@ export class Participants {
     }
   }
 
-  #contextFor(stream: string): WorkloadContext {
+  #contextFor(stream: string, role: ClientRole): WorkloadContext {
     const { scenario, cluster, recorder, seed, signal, isSampled } = this.#options;
     const random = createPrng(seed, "scenario").stream(stream);
     return {
@@ -126,7 +139,7 @@ export class Participants {
       preloadShare: preloadShareOf(scenario),
       primaryRegion: cluster.topology.primaryRegion,
       signal,
-      openClient: (request) => this.#open(request, { isProbe: stream === "probe" }),
+      openClient: (request) => this.#open(request, role),
       functions: this.script?.functions,
     };
   }

@@ -1,8 +1,10 @@
 // Waits until the cluster is quiescent: every replica has applied the last commit with the same result, and no stale-read
 // check is pending. Measurements taken then are complete.
+//
+// A cluster with other clients may never be quiescent. There, only the commits and reads from before the wait count.
 import { KvorumError } from "@kvorum/base";
 import type { ClusterClock, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
-import { QUIESCE_LOADS_MAX, QUIESCE_POLL_MS, QUIESCE_TIMEOUT_MS } from "../limits.ts";
+import { QUIESCE_LOADS_MAX, QUIESCE_POLL_MS, QUIESCE_SHARED_MS, QUIESCE_TIMEOUT_MS } from "../limits.ts";
 import { intervalIn } from "../schema/run-plan.ts";
 
 export interface QuiesceOptions {
@@ -12,10 +14,13 @@ export interface QuiesceOptions {
   readonly throughIndex: number;
   /** How long the load took. */
   readonly loadMs: number;
+  /** Whether the cluster may have other clients. */
+  readonly isShared?: boolean;
 }
 
 export type QuiesceResult =
-  | { readonly ok: true; readonly tookMs: number }
+  /** `isStillWritten`: the replicas were at different positions, so that not all states could be compared. */
+  | { readonly ok: true; readonly tookMs: number; readonly isStillWritten?: boolean }
   | { readonly ok: false; readonly reason: string };
 
 /** Never throws: an unresponsive replica is reported as a reason, since the scenario may have killed it. */
@@ -24,11 +29,21 @@ export async function quiesce(options: QuiesceOptions): Promise<QuiesceResult> {
   const startedAtMs = clock.nowMs();
   const never = new AbortController().signal;
   let last = { progress: "", atMs: startedAtMs };
+  let target: Target | undefined;
   for (;;) {
     const unsettled = await findUnsettled(options);
     const tookMs = clock.nowMs() - startedAtMs;
     if (unsettled === null) {
       return { ok: true, tookMs };
+    }
+    const { newest, statuses = [] } = unsettled;
+    if (options.isShared && newest !== undefined) {
+      target = target?.epoch === newest.epoch ? target : { ...newest, atMs: clock.nowMs() };
+      if (tookMs >= QUIESCE_SHARED_MS && (await hasReached(target, statuses, options))) {
+        const divergence = findDivergence(statuses);
+        const isStillWritten = new Set(statuses.map(({ appliedIndex }) => appliedIndex)).size > 1;
+        return divergence === undefined ? { ok: true, tookMs, isStillWritten } : { ok: false, reason: divergence };
+      }
     }
     const { reason, progress = last.progress } = unsettled;
     last = progress === last.progress ? last : { progress, atMs: clock.nowMs() };
@@ -43,8 +58,32 @@ export async function quiesce(options: QuiesceOptions): Promise<QuiesceResult> {
   }
 }
 
+/** The last commit at one moment. */
+interface Target {
+  readonly epoch: number;
+  readonly index: number;
+  readonly atMs: number;
+}
+
+/** Whether every replica has applied the target, and has checked the reads that it served before. */
+async function hasReached(
+  target: Target,
+  statuses: readonly ClusterNodeStatus[],
+  { nodes, clock }: QuiesceOptions,
+): Promise<boolean> {
+  if (statuses.some(({ epoch, appliedIndex }) => epoch !== target.epoch || appliedIndex < target.index)) {
+    return false;
+  }
+  const sinceMs = clock.nowMs() - target.atMs;
+  const audits = await Promise.allSettled(nodes.map((node) => node.takeAudit()));
+  return audits.every((audit) => audit.status === "fulfilled" && (audit.value.openForMs ?? 0) < sinceMs);
+}
+
 interface Unsettled {
   readonly reason: string;
+  /** Both are present if other clients may be the reason. */
+  readonly newest?: Omit<Target, "atMs">;
+  readonly statuses?: readonly ClusterNodeStatus[];
   /** Changes while the replicas that are behind advance. */
   readonly progress?: string;
   /** Waiting cannot help. */
@@ -59,8 +98,11 @@ async function findUnsettled({ nodes, throughIndex }: QuiesceOptions): Promise<U
     const current = statuses.filter((status) => status.epoch === epoch);
     const lastIndex = Math.max(epoch === 0 ? throughIndex : 0, ...current.map((status) => status.commitIndex));
     const behind = statuses.filter((status) => status.epoch < epoch || status.appliedIndex < lastIndex);
+    const newest = { epoch, index: lastIndex };
     if (behind[0] !== undefined) {
       return {
+        newest,
+        statuses,
         reason: `${behind[0].datacenter} has applied index ${behind[0].appliedIndex} of ${lastIndex}`,
         progress: behind
           .map(({ appliedIndex, catchUp }) => `${appliedIndex} ${catchUp?.kind === "snapshot" && catchUp.rows}`)
@@ -72,7 +114,7 @@ async function findUnsettled({ nodes, throughIndex }: QuiesceOptions): Promise<U
       return { reason: divergence, isFinal: true };
     }
     const pending = statuses.reduce((sum, status) => sum + status.readsAwaitingVerdict, 0);
-    return pending > 0 ? { reason: `${pending} eventual reads are not yet checked` } : null;
+    return pending > 0 ? { newest, statuses, reason: `${pending} eventual reads are not yet checked` } : null;
   } catch (thrown) {
     return { reason: KvorumError.from(thrown).message };
   }

@@ -9,7 +9,6 @@ import type { NodeMeasurements } from "@kvorum/protocol";
 import type { Report } from "@kvorum/report";
 import { timeAboveQueriesOf } from "../expectation/time-above-queries.ts";
 import {
-  AUDIT_EXAMPLES_MAX,
   FULLY_SAMPLED_MS_MAX,
   IN_FLIGHT_MAX,
   JOURNAL_INTERVAL_MS,
@@ -41,6 +40,7 @@ import { buildReport } from "./build-report.ts";
 import { ConsistencyCheck } from "./consistency-check.ts";
 import { findLog } from "./find-log.ts";
 import type { Findings } from "./findings.ts";
+import type { Isolation } from "./isolation-port.ts";
 import { measureLinks, remeasureLinks } from "./measure-links.ts";
 import { runOpenLoop } from "./open-loop.ts";
 import { Participants } from "./participants.ts";
@@ -50,6 +50,7 @@ import { quiesce, statusOf } from "./quiesce.ts";
 import { requireScale } from "./require-scale.ts";
 import type { LoadPort, StartSampling } from "./sampling-ports.ts";
 import { ScenarioClock } from "./scenario-clock.ts";
+import { SharedSettings } from "./shared-settings.ts";
 import { takeMeasurements } from "./take-measurements.ts";
 import { warmUp } from "./warm-up.ts";
 
@@ -57,6 +58,8 @@ export interface RunOptions {
   readonly scenario: Scenario;
   /** Owned by the caller. */
   readonly cluster: Cluster;
+  /** Absent if the cluster was created for this run. */
+  readonly isolation?: Isolation;
   /** Overrides the scenario's seed. */
   readonly seed?: number;
   /** The command that reproduces the run, for the report: `npx kvorum run scenarios/x.yaml --seed 7`. */
@@ -124,13 +127,16 @@ class Run {
   readonly #schedule: ClusterClock;
   /** The plan by which polling intervals are chosen. A sampled run is short in simulated time. */
   readonly #polled: RunPlan;
+  readonly #settings: SharedSettings;
   #hasRegionLease = true;
+  #isStillWritten = false;
 
   constructor(options: RunOptions, startSampling: StartSampling | null) {
     const { scenario, onHistoryEvent } = options;
     this.#options = options;
     this.#cluster = options.cluster;
     this.#consistency = new ConsistencyCheck(this.#cluster, onHistoryEvent);
+    this.#settings = new SharedSettings(this.#cluster, options.isolation);
     this.#seed = options.seed ?? scenario.seed;
     this.#stopped = new LinkedAbortController(options.signal);
     this.#signal = this.#stopped.signal;
@@ -166,6 +172,7 @@ class Run {
     this.#participants = new Participants({
       ...shared,
       history: this.#consistency.history,
+      isolation: options.isolation,
       isSampled: controls !== undefined,
       hasPlay: options.play !== undefined,
     });
@@ -221,18 +228,19 @@ class Run {
 
   async #findings(): Promise<Findings> {
     const startedAt = new Date();
+    const { scenario, isolation } = this.#options;
     const { nodes, clock, topology } = this.#cluster;
     this.#ticker.enter("links");
     const statuses = await Promise.all(nodes.map(statusOf));
     const isLive = this.#cluster.mode === "live";
     if (isLive) {
-      await this.#startAudit();
+      await this.#settings.startAudit(this.#seed);
       // Beside the link check, this load would delay the pings, and every link would have to be measured twice.
-      await warmUp(this.#cluster, statuses, this.#signal);
+      await warmUp(this.#cluster, statuses, this.#signal, isolation?.redirecting());
     }
     const linksBefore = await measureLinks(nodes, { topology, clock, signal: this.#signal });
     const hasAdversary =
-      this.#options.scenario.adversaryMs !== null || statuses.some(({ adversaryBoundMs }) => adversaryBoundMs !== null);
+      scenario.adversaryMs !== null || statuses.some(({ adversaryBoundMs }) => adversaryBoundMs !== null);
     // The adversary hides entries that a journal shows as applied.
     this.#participants.visibility?.useJournals(hasAdversary ? [] : this.#journals.replicas);
     this.#ticker.enter("clients");
@@ -263,6 +271,11 @@ class Run {
       nodeMeasurements: this.#nodeMeasurements,
       quorums: this.#journals.quorums.flat(),
       quiesceFailures,
+      sharing: {
+        hasJoinedAudit: this.#settings.hasConcurrentRun,
+        isStillWritten: this.#isStillWritten,
+        wasDropped: isolation !== undefined && (await isolation.wasDropped()),
+      },
       writes,
       lost: await writes.findLost(log),
       drivers,
@@ -276,6 +289,10 @@ class Run {
         plan: this.#plan,
         originAtMs: this.#recorder.originAtMs,
         clientNameOf: (id) => this.#participants.clientNameOf(id),
+        isOfRun: ({ database }) =>
+          isolation === undefined ||
+          isolation.owns(database) ||
+          !(scenario.temporaryDatabase || isolation.isTemporary(database)),
       }),
       script: this.#participants.script,
       consistency: await this.#consistency.check({ start, end, log, monitor: this.#monitor, hasAdversary }),
@@ -336,6 +353,7 @@ class Run {
         clock,
         throughIndex: this.#participants.writes.lastIndex,
         loadMs: UNSCALED.durationMsMax,
+        isShared: this.#options.isolation !== undefined,
       });
       if (!result.ok) {
         throw new KvorumError("deadline_exceeded", `the preloaded data was not replicated: ${result.reason}`);
@@ -347,7 +365,7 @@ class Run {
   async #load(): Promise<void> {
     const { scenario, play } = this.#options;
     const { clock } = this.#cluster;
-    await this.#cluster.setAdversary(scenario.adversaryMs);
+    await this.#settings.setAdversary(scenario.adversaryMs);
     await Promise.all([takeMeasurements(this.#cluster.nodes), this.#journals.readAll()]);
     const originAtMs = clock.nowMs();
     this.#recorder.begin(originAtMs);
@@ -379,13 +397,7 @@ class Run {
   /** Heals all faults after a failed run. Never rejects. */
   async #undo(): Promise<void> {
     await this.#timeline.healAll();
-    await this.#cluster.setAdversary(null).catch(() => {}); // the run's original error is the one to report
-  }
-
-  /** Starts the audit of stale reads and session violations on the nodes that respond. */
-  async #startAudit(): Promise<void> {
-    const plan = { auditId: `scenario-${this.#seed}`, prefixParts: 1, examplesMax: AUDIT_EXAMPLES_MAX };
-    await Promise.allSettled(this.#cluster.nodes.map((node) => node.startAudit(plan)));
+    await this.#settings.setAdversary(null).catch(() => {}); // the run's original error is the one to report
   }
 
   #workloads(startAtMs: number): readonly Promise<void>[] {
@@ -416,7 +428,7 @@ class Run {
     const firstRecorded = this.#plan.phases.find(({ recorded }) => recorded);
     for (const [position, phase] of this.#plan.phases.entries()) {
       if (phase === firstRecorded) {
-        await this.#startAudit();
+        await this.#settings.startAudit(this.#seed);
       }
       await this.#schedule.sleepUntil(originAtMs + phase.fromMs + phase.durationMs, this.#signal);
       if (this.#signal.aborted) {
@@ -434,14 +446,16 @@ class Run {
     const { writes, visibility, script } = this.#participants;
     const loadMs = clock.nowMs() - this.#recorder.originAtMs;
     const unhealed = await this.#timeline.healAll();
-    await this.#cluster.setAdversary(null);
+    await this.#settings.setAdversary(null);
     await script?.stopCalls();
     const before = await quiesce({
       nodes,
       clock,
       throughIndex: writes.lastIndex,
       loadMs: this.#signal.aborted ? 0 : loadMs,
+      isShared: this.#options.isolation !== undefined,
     });
+    this.#isStillWritten = before.ok && before.isStillWritten === true;
     await Promise.all([this.#collectMeasurements(), visibility?.finish()]);
     return [...unhealed, ...(before.ok ? [] : [before.reason])];
   }

@@ -1,6 +1,7 @@
 // Runs the data path of every live node before the load, so that V8 has compiled it by the time that it is measured.
 // It writes one key, and deletes it afterwards.
 import type { Cluster, ClusterNodeStatus } from "@kvorum/cluster";
+import type { KvObserver } from "@kvorum/sdk";
 import { createLatencyMatrix } from "@kvorum/wan";
 import { OPERATION_TIMEOUT_MS, PROBE_KEY_PART, WARM_UP } from "../limits.ts";
 
@@ -11,13 +12,20 @@ export async function warmUp(
   cluster: Cluster,
   statuses: readonly ClusterNodeStatus[],
   signal: AbortSignal,
+  observer: KvObserver | undefined,
 ): Promise<void> {
   const { clock } = cluster;
   const untilMs = clock.nowMs() + WARM_UP.durationMsMax;
   const mayWrite = await hasSpareBandwidth(cluster).catch(() => false);
   await Promise.allSettled(
     statuses.map(async ({ datacenter, region, role }) => {
-      using client = await cluster.openClient({ datacenter, region, name: "warm-up", timeoutMs: OPERATION_TIMEOUT_MS });
+      using client = await cluster.openClient({
+        datacenter,
+        region,
+        observer,
+        name: "warm-up",
+        timeoutMs: OPERATION_TIMEOUT_MS,
+      });
       const isWriter = role === "leader" && mayWrite;
       for (let round = 0; round < WARM_UP.rounds && clock.nowMs() < untilMs && !signal.aborted; round++) {
         await Promise.all([

@@ -14,15 +14,20 @@ const UNFINISHED_SCRIPT_WARNING =
   "The script did not await some of its reads or writes, and the run ended before they did. " +
   "The code after them, including any assertion, did not run. Await them before the script returns.";
 
+const JOINED_AUDIT_WARNING =
+  "Another run used the cluster at the same time. Its load and faults affect these results, " +
+  "and the session violations and the stale reads by key include reads from before the measured time.";
+
 export function warningsOf(
   scenario: Scenario,
   topology: Topology,
-  { plan, mode, recorder, reconnections, script }: Findings,
+  { plan, mode, recorder, reconnections, script, sharing }: Findings,
   omissions: readonly Omission[],
 ): readonly string[] {
   const clients = recorder.regions.map(({ region }) => region);
   return [
     ...(mode === "sim" && topology.machine === undefined ? rateWarnings(scenario, plan) : []),
+    ...(sharing.hasJoinedAudit ? [JOINED_AUDIT_WARNING] : []),
     ...reconnectionWarnings(reconnections),
     ...(script?.hasCutOff ? [UNFINISHED_SCRIPT_WARNING] : []),
     ...stallWarnings(omissions, recorder.originAtMs),

@@ -85,6 +85,12 @@ export const scenarioFields = z.strictObject({
     .describe(
       "a preset's name, a list of cloud regions with the primary first, a topology file relative to this one, or a topology, which may extend a preset",
     ),
+  temporaryDatabase: z
+    .boolean()
+    .default(false)
+    .describe(
+      "on an existing cluster, use an empty database that is dropped afterwards, instead of the default database",
+    ),
   regionLease: durationText
     .optional()
     .describe(

@@ -4,7 +4,7 @@
 
 import { type Cluster, ClusterPoller } from "@kvorum/cluster";
 import type { SpaceTime, SpaceTimeStep } from "@kvorum/drawing";
-import type { NodeTraces } from "@kvorum/protocol";
+import type { AuditGroup, NodeTraces } from "@kvorum/protocol";
 import type { StaleExample, StaleGroup } from "@kvorum/report";
 import { STALE_SPACE_TIMES_MAX, VIOLATION_SPACE_TIMES_MAX } from "../limits.ts";
 import { type AcknowledgedWrites, type Acknowledgement, indexOf } from "../recording/acknowledged-writes.ts";
@@ -42,13 +42,19 @@ export interface TracesOptions {
   /** The start of the load, by the cluster's clock. */
   readonly originAtMs: number;
   readonly clientNameOf: StaleReadsOptions["clientNameOf"];
+  /** The audit also counts the reads of an application and of other runs. */
+  readonly isOfRun: (group: AuditGroup) => boolean;
 }
 
 /** Queries the nodes that respond. Never rejects. */
 export async function collectTraces(cluster: Cluster, options: TracesOptions): Promise<Traces> {
   const { clock, nodes, topology } = cluster;
-  const { originAtMs, clientNameOf } = options;
-  const audits = await answersOf(nodes.map((node) => node.takeAudit()));
+  const { originAtMs, clientNameOf, isOfRun } = options;
+  const audits = (await answersOf(nodes.map((node) => node.takeAudit()))).map((audit) => ({
+    ...audit,
+    groups: audit.groups.filter(({ group }) => isOfRun(group)),
+    examples: audit.examples.filter(({ group }) => isOfRun(group)),
+  }));
   const originWallMs = clock.wallMs() - (clock.nowMs() - originAtMs);
   const staleGroups = staleGroupsFrom({ audits, originWallMs, clientNameOf });
   const { voters } = await new ClusterPoller(cluster).poll();

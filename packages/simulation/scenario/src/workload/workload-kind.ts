@@ -9,6 +9,8 @@ export interface WorkloadKind<Workload> {
   readonly schema: z.ZodType<Workload>;
   /** The names of its driver's counts, used in the report and in expectations. */
   readonly counts: readonly string[];
+  /** It chooses its databases itself. On an existing cluster they are always temporary, since an application may use the same names. */
+  readonly hasOwnDatabase?: true;
   /** The regions of its clients other than clientRegion, with the fields that name them. */
   otherRegions?(workload: Workload): readonly RegionField[];
   /** A human-readable description of what its clients do. */

@@ -1,6 +1,7 @@
 // The page's clients, each in one region at a time. A client that moves keeps its session, so its reads stay monotonic.
 import type { Region } from "@kvorum/base";
 import type { Cluster, ClusterKv } from "@kvorum/cluster";
+import type { KvObserver } from "@kvorum/sdk";
 import { resolveClientRegion } from "@kvorum/wan";
 
 export interface ClientRequest {
@@ -18,9 +19,11 @@ interface Client {
 
 export class Clients {
   readonly #cluster: Cluster;
+  readonly #observer: KvObserver | undefined;
   readonly #byName = new Map<string, Client>();
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster, observer?: KvObserver) {
+    this.#observer = observer;
     this.#cluster = cluster;
   }
 
@@ -59,7 +62,7 @@ export class Clients {
       return before;
     }
     const bookmark = before === undefined ? undefined : (await before.kv).bookmark;
-    const kv = this.#cluster.openClient({ region, name, timeoutMs, bookmark });
+    const kv = this.#cluster.openClient({ region, name, timeoutMs, bookmark, observer: this.#observer });
     const client = { region, kv, operations: 0 };
     this.#byName.set(name, client);
     if (before?.operations === 0) {

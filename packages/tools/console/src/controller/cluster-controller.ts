@@ -2,6 +2,8 @@
 // code runs in the console's server and in the playground's worker.
 import { KvorumError } from "@kvorum/base";
 import type { Cluster, ClusterStatus, FaultEffect } from "@kvorum/cluster";
+import { runScenario } from "@kvorum/scenario";
+import type { TemporaryDatabases } from "@kvorum/scenario/isolation";
 import type { Scene } from "../protocol/scene.ts";
 import type { ActionOutcome, Event, Update } from "../protocol/update.ts";
 import type { TimedAction, UserAction } from "../protocol/user-action.ts";
@@ -14,7 +16,7 @@ import { LOST_SHOWN_MAX, POLL_MS_LIVE, POLL_MS_SIM, SAMPLE_MS, TRACE_MS_MAX } fr
 import { LiveFlows } from "./live-flows.ts";
 import { RegionLags } from "./region-lags.ts";
 import { responsesWithin } from "./responses-within.ts";
-import { ScenarioManager } from "./scenario-manager.ts";
+import { type RunScenario, ScenarioManager } from "./scenario-manager.ts";
 import { sceneOf } from "./scene-of.ts";
 import { StartingNodes } from "./starting-nodes.ts";
 import { WatchedKey } from "./watched-key.ts";
@@ -51,10 +53,13 @@ class Branches {
 }
 
 const FIRST_EPOCH = 0;
+const WRITING_ACTIONS: readonly UserAction["kind"][] = ["set", "delete", "enqueue", "traffic"];
 
 export interface ClusterControllerOptions {
   /** Owned by the caller. */
   readonly cluster: Cluster;
+  /** Keeps the clients and scenarios out of a live cluster's data. The caller owns the databases. */
+  readonly isolation?: { readonly databases: TemporaryDatabases; readonly runScenario: RunScenario } | undefined;
   /** Called in event order. Times are in ms since the controller was created, on the cluster's clock. */
   readonly onUpdates: (updates: readonly Update[]) => void;
 }
@@ -65,6 +70,7 @@ export class ClusterController {
   readonly #cluster: Cluster;
   readonly #onUpdates: ClusterControllerOptions["onUpdates"];
   readonly #originAtMs: number;
+  readonly #databases: TemporaryDatabases | undefined;
   readonly #clients: Clients;
   readonly #operations: ClientOperations;
   readonly #traces: WriteTracer;
@@ -80,12 +86,14 @@ export class ClusterController {
   #scene: Scene | null = null;
   #sampledAtMs = Number.NEGATIVE_INFINITY;
   #lastId = 0;
+  #isClosed = false;
 
-  constructor({ cluster, onUpdates }: ClusterControllerOptions) {
+  constructor({ cluster, isolation, onUpdates }: ClusterControllerOptions) {
     this.#cluster = cluster;
     this.#onUpdates = onUpdates;
     this.#originAtMs = cluster.clock.nowMs();
-    this.#clients = new Clients(cluster);
+    this.#databases = isolation?.databases;
+    this.#clients = new Clients(cluster, this.#databases?.redirecting());
     const shared = { cluster, originAtMs: this.#originAtMs, onEvent: (event: Event) => this.#tell(event) };
     this.#traces = new WriteTracer(shared);
     this.#operations = new ClientOperations({
@@ -97,7 +105,10 @@ export class ClusterController {
     this.#branches = new Branches(cluster, shared.onEvent);
     this.#lags = new RegionLags(cluster);
     this.#watched = new WatchedKey(cluster, this.#clients);
-    this.scenarios = new ScenarioManager(cluster, this.#latencies);
+    this.scenarios = new ScenarioManager(
+      isolation?.runScenario ?? ((options) => runScenario({ ...options, cluster })),
+      this.#latencies,
+    );
     this.#liveFlows = cluster.mode === "live" ? new LiveFlows(cluster.topology) : null;
   }
 
@@ -124,6 +135,13 @@ export class ClusterController {
     await this.#clients.close();
   }
 
+  /** Ends everything that writes, including actions that arrived while `run` was not active. Never rejects. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#traffic.abort();
+    await Promise.all([this.scenarios.close(), this.#clients.close()]);
+  }
+
   /** Starts the action; its outcome is published as an update. @returns the record for a replay */
   act(act: UserAction): TimedAction {
     const done = { id: this.#lastId + 1, atMs: this.nowMs, act };
@@ -147,6 +165,12 @@ export class ClusterController {
   }
 
   async #perform(id: number, act: UserAction): Promise<EndedAction> {
+    if (this.#databases !== undefined && WRITING_ACTIONS.includes(act.kind)) {
+      await this.#databases.acquire();
+    }
+    if (this.#isClosed) {
+      throw new KvorumError("closed", "the console has stopped");
+    }
     switch (act.kind) {
       case "watch":
         this.#watched.key = act.key;

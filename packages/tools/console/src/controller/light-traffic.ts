@@ -12,7 +12,7 @@ interface TrafficParts {
 }
 
 const KEY = ["kvorum-console-traffic"];
-/** The key expires, since the cluster may hold a user's data. */
+/** The key expires, since the two clients share its database. */
 const OPERATIONS: readonly (readonly [OperationKind, (kv: ClusterKv) => Promise<unknown>])[] = [
   ["write", (kv) => kv.set(KEY, true, { expireIn: LIGHT_TRAFFIC.durationMs })],
   ["eventual_read", (kv) => kv.get(KEY, { consistency: "eventual" })],

@@ -1,25 +1,28 @@
 // Tracks the running scenario, whether the page or the CLI started it.
 
 import { KvorumError } from "@kvorum/base";
-import type { Cluster } from "@kvorum/cluster";
 import { importSampling } from "@kvorum/sampling";
-import { loadScenario, type Progress, type Report, runScenario } from "@kvorum/scenario";
+import { loadScenario, type Progress, type Report } from "@kvorum/scenario";
+import type { ExistingClusterRun } from "@kvorum/scenario/isolation";
 import type { SceneRun } from "../protocol/scene.ts";
 import type { ActionOutcome } from "../protocol/update.ts";
 import type { Latencies } from "./latencies.ts";
 
+export type RunScenario = (options: ExistingClusterRun) => Promise<Report>;
+
 export class ScenarioManager {
-  readonly #cluster: Cluster;
+  readonly #runScenario: RunScenario;
   readonly #latencies: Latencies;
   /** The current or last run; null if there was none. */
   run: SceneRun | null = null;
   /** Aborts the run that the page started; null if none is running. */
   #running: AbortController | null = null;
+  #lastReport: Promise<Report> | null = null;
   /** Points of the run's series already published, by region. */
   readonly #pointsSent = new Map<string, number>();
 
-  constructor(cluster: Cluster, latencies: Latencies) {
-    this.#cluster = cluster;
+  constructor(runScenario: RunScenario, latencies: Latencies) {
+    this.#runScenario = runScenario;
     this.#latencies = latencies;
   }
 
@@ -36,16 +39,18 @@ export class ScenarioManager {
     this.#running = running;
     this.begin(scenario.title ?? scenario.name);
     try {
-      const report = await runScenario({
+      this.#lastReport = this.#runScenario({
         importSampling,
         scenario,
-        cluster: this.#cluster,
         command: `npx kvorum run ${scenario.name}`,
         version: "",
         signal: running.signal,
         onProgress: (progress) => this.progress(progress),
+        onWarning: (warning) => {
+          this.run &&= { ...this.run, warnings: [...(this.run.warnings ?? []), warning] };
+        },
       });
-      this.end(report);
+      this.end(await this.#lastReport);
       return { kind: "done" };
     } catch (error) {
       this.fail(error);
@@ -58,6 +63,12 @@ export class ScenarioManager {
   /** The scenario heals its faults and checks what it has run so far. */
   stop(): void {
     this.#running?.abort();
+  }
+
+  /** Stops the run, and waits until it has healed its faults and dropped its databases. Never rejects. */
+  async close(): Promise<void> {
+    this.stop();
+    await Promise.allSettled([this.#lastReport]);
   }
 
   begin(title: string): void {

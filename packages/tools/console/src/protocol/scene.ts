@@ -45,6 +45,8 @@ export interface SceneRun {
   readonly fraction: number;
   /** Empty until the run ends. */
   readonly checks: readonly Check[];
+  /** About the data of a live cluster. */
+  readonly warnings?: readonly string[];
   /** Why the run failed; null if it did not. */
   readonly failure: string | null;
 }

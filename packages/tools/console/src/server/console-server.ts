@@ -2,6 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { type Cluster, LiveCluster } from "@kvorum/cluster";
 import type { ProfileSource } from "@kvorum/profile";
+import { type ExistingClusterRun, runOnExistingCluster, TemporaryDatabases } from "@kvorum/scenario/isolation";
 import type { Hono } from "hono";
 import { bearerAuth } from "hono/bearer-auth";
 import { bodyLimit } from "hono/body-limit";
@@ -46,7 +47,16 @@ const command = z.strictObject({
 export async function startConsole(options: ConsoleOptions): Promise<RunningConsole> {
   const { cluster, port } = options;
   const history = new UpdateHistory();
+  const isolation =
+    cluster instanceof LiveCluster
+      ? {
+          // No warning if they cannot be dropped: `kvorum up` removes its cluster before it stops the console.
+          databases: new TemporaryDatabases(cluster, "console", () => {}),
+          runScenario: (run: ExistingClusterRun) => runOnExistingCluster(cluster, run),
+        }
+      : undefined;
   const controller = new ClusterController({
+    isolation,
     cluster,
     onUpdates: (updates) => {
       history.add(updates);
@@ -81,6 +91,8 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
       await task.end();
       subscribers.dismiss();
       await server[Symbol.asyncDispose]();
+      await controller.close();
+      await isolation?.databases[Symbol.asyncDispose]();
       await data?.[Symbol.asyncDispose]();
     },
   };

@@ -37,6 +37,7 @@ const DROP_SHARE = 0.2;
 
 export const databaseKind = {
   schema: databaseSchema,
+  hasOwnDatabase: true,
   counts: ["writes", "drops", "verified", "mismatches", "skipped"],
   describe: () => "writing to, listing and dropping databases",
   draw: () => [{}],

@@ -31,6 +31,7 @@ const KEPT_SHARE = 0.3;
 
 export const expiryKind = {
   schema: expirySchema,
+  hasOwnDatabase: true,
   counts: ["expiring", "kept", "notExpired", "missing"],
   describe: () => "keys that expire, some of them overwritten without an expiry",
   draw: () => [{}],

@@ -108,6 +108,7 @@ interface Message {
 
 export const queueKind = {
   schema: queueSchema,
+  hasOwnDatabase: true,
   counts: COUNTS,
   otherRegions: ({ listenerRegion }) => [{ region: listenerRegion, path: ["listenerRegion"] }],
   describe: ({ listeners, listenerRegion, clientRegion }) =>

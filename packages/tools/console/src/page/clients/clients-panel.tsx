@@ -64,6 +64,7 @@ export function ClientsPanel({ model }: { readonly model: Model }) {
     <section class="clients" aria-labelledby="clients-title">
       <header class="clients-head">
         <h2 id="clients-title">Two clients</h2>
+        {world.mode === "live" ? <small>in a temporary database</small> : null}
         <KeyField typedKey={typedKey} value={key} onEnter={watch} />
       </header>
       <div class="clients-pair">

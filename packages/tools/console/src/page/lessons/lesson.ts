@@ -4,7 +4,7 @@ import type { UserAction } from "../../protocol/user-action.ts";
 import type { Observations } from "./observations.ts";
 
 export interface Lesson {
-  /** The key that it writes, chosen not to collide on a shared cluster; null if it writes none. */
+  /** The key that it writes; null if it writes none. */
   readonly key: string | null;
   readonly title: string;
   /** The question that the lesson answers. */

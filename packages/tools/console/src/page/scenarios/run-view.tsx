@@ -62,6 +62,11 @@ export function RunView({ model, canRun }: { readonly model: Model; readonly can
           {refusal.replace(PLACE, "Line $1: ")}
         </pre>
       )}
+      {run?.warnings?.map((warning) => (
+        <p key={warning} role="alert">
+          <strong>{warning}</strong>
+        </p>
+      ))}
       {run === null || refusal !== null ? null : <Progress run={run} />}
       {refusal !== null || run === null || run.failure === null ? null : (
         <pre class="scenarios-refusal">{run.failure}</pre>
