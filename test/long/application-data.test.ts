@@ -93,10 +93,12 @@ async function run(workplace: Workplace, { cluster }: UpDocument, name: string):
   const { stdout, stderr } = await workplace.run("run", name, "--cluster", cluster, "--json");
   const report = JSON.parse(stdout) as Report;
   expect(report.checks, stdout).toBeDefined();
-  expect(
-    report.checks.filter(({ name, ok }) => !ok && /^(?!links)[\w -]+: /.test(name)),
-    name,
-  ).toEqual([]);
+  expect
+    .soft(
+      report.checks.filter(({ name, ok }) => !ok && /^(?!links)[\w -]+: /.test(name)),
+      name,
+    )
+    .toEqual([]);
   return { ...report, stderr };
 }
 
