@@ -185,8 +185,8 @@ export class TemporaryDatabases implements Isolation, AsyncDisposable {
 
   async #open(database: string): Promise<ClusterKv> {
     const { primaryRegion: region, datacenters } = await this.#cluster.status();
-    if (datacenters.every(({ node, refusal }) => node === null && refusal === undefined)) {
-      throw new KvorumError("unreachable", "no datacenter answers");
+    if (this.#disposed.signal.aborted && datacenters.every(({ process }) => process === "gone")) {
+      throw new KvorumError("unreachable", "no datacenter runs");
     }
     return await this.#cluster.openClient({ region, database, name: "lease", timeoutMs: OPERATION_TIMEOUT_MS });
   }
