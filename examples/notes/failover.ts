@@ -1,13 +1,15 @@
 // The notes application from three regions, while its leader crashes and then its primary region is lost.
-import { defineScenario } from "kvorum/scenario";
-import { createNote, listNotes, seedNotes } from "./db.ts";
+import { defineScenario, type WorkloadFunction } from "kvorum/scenario";
 
-const post = { kind: "function", name: "post", ratePerSecond: 10, run: () => createNote("Hello") } as const;
+const run: WorkloadFunction<typeof import("./db.ts")> = (_, { app }) => app.createNote("Hello");
+const post = { kind: "function", name: "post", ratePerSecond: 10, run } as const;
 
 export const scenario = defineScenario(
   {
     name: "notes",
+    application: () => import("./db.ts"),
     topology: "deploy",
+    temporaryDatabase: true,
     regionLease: "2s",
     warmup: "1s",
     duration: "40s",
@@ -15,7 +17,13 @@ export const scenario = defineScenario(
       { ...post, clientRegion: "us-east4" },
       { ...post, clientRegion: "europe-west3" },
       { ...post, clientRegion: "asia-southeast1" },
-      { kind: "function", name: "list", clientRegion: "asia-southeast1", ratePerSecond: 1, run: listNotes },
+      {
+        ...post,
+        name: "list",
+        clientRegion: "asia-southeast1",
+        ratePerSecond: 1,
+        run: (_, { app }) => app.listNotes(),
+      },
     ],
     timeline: [
       { at: "5s", fault: { kind: "kill", target: "leader" }, for: "5s" },
@@ -26,5 +34,5 @@ export const scenario = defineScenario(
       { metric: "functionMs", workload: "post", region: "asia-southeast1", percentile: "p50", below: 300 },
     ],
   },
-  seedNotes,
+  ({ app }) => app.seedNotes(),
 );

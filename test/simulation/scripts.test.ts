@@ -1,7 +1,5 @@
 // What a script's calls, measurements, checks and functions put into the report. Times follow from the round trips of `deploy`.
 import assert from "node:assert/strict";
-import { pbkdf2 } from "node:crypto";
-import { promisify } from "node:util";
 import { mustExist } from "@kvorum/base";
 import { renderMarkdown, renderReportPage } from "@kvorum/report";
 import {
@@ -296,11 +294,6 @@ test.for<[string, WorkloadFunction, RegExp]>([
   ["uses expect", async (kv) => expect(await kv.get(["a"])).toBe(1), /30 assertions failed/],
   ["always throws", () => Promise.reject(new TypeError("typo")), /every operation in asia-southeast1 failed/],
   ["returns no promise", (kv) => void kv.get(["a"]) as never, /every operation in asia-southeast1 failed/],
-  [
-    "waits for the thread pool",
-    async (kv) => [await promisify(pbkdf2)("secret", "salt", 1_000, 32, "sha256"), await kv.get(["a"])],
-    /waited for something outside the cluster/,
-  ],
   ["makes no call", async () => {}, /made no call on the cluster/],
 ])("functions: one that %s fails the run", async ([, run_, failure]) => {
   expect(failuresOf(await run({ warmup: "1s", workloads: [workload(run_)] }))).toEqual([

@@ -42,7 +42,7 @@ export default defineConfig({
       { find: "pako", replacement: join(STAND_INS, "pako.ts") },
       { find: "node:timers/promises", replacement: join(STAND_INS, "timers-promises.ts") },
       { find: "node:util/types", replacement: join(STAND_INS, "util-types.ts") },
-      { find: /^\.\/script-host\.ts$/u, replacement: join(STAND_INS, "script-host.ts") },
+      { find: /^\.\.\/script\/script-run\.ts$/u, replacement: join(STAND_INS, "script-run.ts") },
       { find: /^\.\/observers\/call-site\.ts$/u, replacement: join(STAND_INS, "call-site.ts") },
     ],
   },

@@ -30,17 +30,22 @@ export function createFidelityCommand(context: CliContext): Command {
     .sharedOptions("json")
     .examples("kvorum fidelity --calibrate", "kvorum fidelity replication-lag --machine machine.yaml")
     .action(async (name: string | undefined, options: FidelityOptions, command: Command) => {
-      const { findScenario } = await import("@kvorum/scenario/find");
-      if (options.calibrate) {
-        const { runCalibrateCommand } = await import("../scenario/calibrate-command.ts");
-        await runCalibrateCommand(context, { ...options, file: name && findScenario(context.directory, name) });
-        return;
-      }
-      if (name === undefined) {
+      if (name === undefined && !options.calibrate) {
         return command.error("error: missing required argument 'scenario'", { code: "commander.missingArgument" });
       }
-      const { runFidelityCommand } = await import("../scenario/fidelity-command.ts");
-      const file = findScenario(context.directory, name);
-      await runFidelityCommand(context, { ...options, file, command: `npx kvorum fidelity ${shellWord(name)}` });
+      const { runInScriptRuntime } = await import("../scenario/script-runtime.ts");
+      await runInScriptRuntime(context, name === undefined ? [] : [name], (own) => run(own, name, options));
     });
+}
+
+async function run(context: CliContext, name: string | undefined, options: FidelityOptions): Promise<void> {
+  const { findScenario } = await import("@kvorum/scenario/find");
+  if (options.calibrate || name === undefined) {
+    const { runCalibrateCommand } = await import("../scenario/calibrate-command.ts");
+    await runCalibrateCommand(context, { ...options, file: name && findScenario(context.directory, name) });
+    return;
+  }
+  const { runFidelityCommand } = await import("../scenario/fidelity-command.ts");
+  const file = findScenario(context.directory, name);
+  await runFidelityCommand(context, { ...options, file, command: `npx kvorum fidelity ${shellWord(name)}` });
 }

@@ -44,7 +44,10 @@ export function createRunCommand(context: CliContext): Command {
       "kvorum run leader-crash --on sim --seeds 1..20",
       "kvorum run bank region-loss --on sim --seeds 1..3",
     )
-    .action((names: readonly string[], options: RunOptions) => run(context, names, options));
+    .action(async (names: readonly string[], options: RunOptions) => {
+      const { runInScriptRuntime } = await import("../scenario/script-runtime.ts");
+      await runInScriptRuntime(context, names, (own) => run(own, names, options));
+    });
 }
 
 async function run(context: CliContext, names: readonly string[], options: RunOptions): Promise<void> {

@@ -39,12 +39,15 @@ function createDescribeCommand(context: CliContext): CliCommand {
     .description("show a scenario's purpose, workloads, faults and expectations")
     .addArgument(scenarioArgument("<scenario>"))
     .examples("kvorum scenario describe replication-lag")
-    .action((name: string, options: OutputOptions) =>
-      runCommand(context, options, async () => {
-        const { describeScenario } = await import("../scenario/describe-scenario.ts");
-        return await describeScenario(context, name);
-      }),
-    );
+    .action(async (name: string, options: OutputOptions) => {
+      const { runInScriptRuntime } = await import("../scenario/script-runtime.ts");
+      await runInScriptRuntime(context, [name], (own) =>
+        runCommand(own, options, async () => {
+          const { describeScenario } = await import("../scenario/describe-scenario.ts");
+          return await describeScenario(own, name);
+        }),
+      );
+    });
 }
 
 function createCheckCommand(context: CliContext): CliCommand {
@@ -52,9 +55,12 @@ function createCheckCommand(context: CliContext): CliCommand {
     .description("validate scenarios and report errors with line and column; exits with 2 on errors")
     .addArgument(scenarioArgument("<scenario...>"))
     .examples("kvorum scenario check scenarios/*.yaml")
-    .action((names: readonly string[], options: OutputOptions) =>
-      runCommand(context, options, async () => (await load()).checkScenarios(context, names)),
-    );
+    .action(async (names: readonly string[], options: OutputOptions) => {
+      const { runInScriptRuntime } = await import("../scenario/script-runtime.ts");
+      await runInScriptRuntime(context, names, (own) =>
+        runCommand(own, options, async () => (await load()).checkScenarios(own, names)),
+      );
+    });
 }
 
 function createNewCommand(context: CliContext): CliCommand {

@@ -46,7 +46,10 @@ export function createSweepCommand(context: CliContext): Command {
       "kvorum sweep southern-users --placement --replicas 2",
     )
     .action(async (name: string, options: SweepOptions) => {
-      const { runSweepCommand } = await import("../sweep/sweep-command.ts");
-      await runSweepCommand(context, name, options);
+      const { runInScriptRuntime } = await import("../scenario/script-runtime.ts");
+      await runInScriptRuntime(context, [name], async (own) => {
+        const { runSweepCommand } = await import("../sweep/sweep-command.ts");
+        await runSweepCommand(own, name, options);
+      });
     });
 }

@@ -1,4 +1,5 @@
 // A command's execution context, and how it sets its exit code.
+import type { KvorumError } from "@kvorum/base";
 import type { ClusterRecord } from "@kvorum/cluster";
 import type { Submitter } from "@kvorum/sdk";
 import { createPaint, type Paint } from "../output/paint.ts";
@@ -27,6 +28,10 @@ export interface CliContext {
   readonly setExitCode: (code: ExitCode) => void;
   /** The client that a shell keeps open between commands; null for a standalone command. */
   readonly shared: SharedClient | null;
+  /** The arguments that start this command again; absent if it is not the command of this process. */
+  readonly argv?: readonly string[];
+  /** Takes the error of a script that another runtime might load, which is then not reported. */
+  readonly onLoadFailure?: (error: KvorumError) => void;
 }
 
 /** A client that outlives a command. */

@@ -4,7 +4,7 @@
 // Unwritable output also counts as a request: `| head` has exited, or the terminal was closed.
 import { INTERRUPT_REPEAT_MS } from "../limits.ts";
 
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+export const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 /** As a shell reports a process that SIGINT ended. */
 export const EXIT_INTERRUPTED = 130;
 

@@ -53,7 +53,12 @@ export async function runCommand(
       return;
     }
     const { json = false, openDocument } = options;
-    reportError(context, { json, error: errorFrom(thrown), openDocument });
+    const error = errorFrom(thrown);
+    if (error.details.runtime !== undefined && context.onLoadFailure !== undefined) {
+      context.onLoadFailure(error);
+    } else {
+      reportError(context, { json, error, openDocument });
+    }
   }
 }
 

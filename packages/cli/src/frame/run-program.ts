@@ -24,9 +24,10 @@ export async function runMain(
   argv: readonly string[],
 ): Promise<ExitCode> {
   let exitCode: ExitCode = 0;
-  const context = createCliContext((code) => {
+  const setExitCode = (code: ExitCode): void => {
     exitCode = code;
-  });
+  };
+  const context = { ...createCliContext(setExitCode), argv };
   await runProgram(context, createProgram(context), argv);
   return exitCode;
 }

@@ -25,7 +25,7 @@ interface Batch<Task, Result> {
 
 type Reply<Result> =
   | { readonly kind: "done"; readonly result: Result }
-  | { readonly kind: "failed"; readonly code: ErrorCode; readonly message: string };
+  | { readonly kind: "failed"; readonly code: ErrorCode; readonly message: string; readonly runtime: unknown };
 
 /** Workers start on demand, and stay warm for the next batch. */
 export class WorkerPool<Task, Result> implements AsyncDisposable {
@@ -62,7 +62,9 @@ export class WorkerPool<Task, Result> implements AsyncDisposable {
         worker.postMessage(task);
         const reply: Reply<Result> = (await once(worker, "message", { signal }))[0];
         if (reply.kind === "failed") {
-          throw new KvorumError(reply.code, `${describe(task)}: ${reply.message}`);
+          throw new KvorumError(reply.code, `${describe(task)}: ${reply.message}`, {
+            details: { runtime: reply.runtime },
+          });
         }
         await onResult(task, reply.result);
       }
@@ -77,7 +79,7 @@ export class WorkerPool<Task, Result> implements AsyncDisposable {
 
   async #start(): Promise<Worker> {
     const { module } = this.#options;
-    // Set by bin/bundled-main.mjs.
+    // Set by bin/bundled-main.mjs, and by the main module for a Deno project.
     const launcher = getEnvironmentData("kvorum.workerLauncher");
     const worker = new Worker(typeof launcher === "string" ? launcher : module, {
       workerData: { module: module.href },
@@ -95,8 +97,8 @@ export function serveTasks<Task, Result>(run: (task: Task) => Promise<Result>): 
     try {
       reply({ kind: "done", result: await run(task) });
     } catch (thrown) {
-      const { code, message } = KvorumError.from(thrown);
-      reply({ kind: "failed", code, message });
+      const { code, message, details } = KvorumError.from(thrown);
+      reply({ kind: "failed", code, message, runtime: details.runtime });
     }
   });
   parentPort?.postMessage("ready");

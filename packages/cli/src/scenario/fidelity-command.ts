@@ -27,7 +27,7 @@ export interface FidelityOptions extends OutputOptions {
 
 export async function runFidelityCommand(context: CliContext, options: FidelityOptions): Promise<void> {
   await runInterruptible(context, options, async (interruption) => {
-    const written = await loadScenarioFile(options.file);
+    const written = await loadScenarioFile(options.file, "live");
     const machine = options.machine && topologyFilesIn(context.directory).readMachine(options.machine);
     const loaded = machine ? { ...written, topology: { ...written.topology, machine } } : written;
     const out = resolve(context.directory, options.out ?? `reports/${loaded.scenario.name}-fidelity`);
@@ -46,7 +46,10 @@ export async function runFidelityCommand(context: CliContext, options: FidelityO
       // Half a run has no distributions to compare.
       interruption.signal.throwIfAborted();
       view.message("the same on virtual time");
-      const sim = await runOnSim({ ...run, loaded: { ...(await reloaded(written)), topology: loaded.topology } });
+      const sim = await runOnSim({
+        ...run,
+        loaded: { ...(await reloaded(written, "sim")), topology: loaded.topology },
+      });
       interruption.signal.throwIfAborted();
       const fidelity = verifyFidelity(live, sim);
       const { html: liveHtml } = await writeReport(live, join(out, "live"));

@@ -103,7 +103,7 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
 
 /** The built-in lag scenario measures the regions of the cluster that it runs on. */
 async function loadForRun({ directory }: CliContext, options: ScenarioOptions): Promise<LoadedScenario> {
-  const loaded = await loadScenarioFile(options.file);
+  const loaded = await loadScenarioFile(options.file, options.on);
   if (options.file !== LAG_SCENARIO_FILE) {
     return loaded;
   }

@@ -44,13 +44,14 @@ export async function checkScenarios(
   names: readonly string[],
 ): Promise<CommandReport> {
   const files = names.map((name) => findScenario(directory, name));
-  const outcomes = await Promise.allSettled(files.map(loadScenarioFile));
-  const wrong = outcomes.flatMap((outcome) =>
-    outcome.status === "rejected" ? [KvorumError.from(outcome.reason)] : [],
-  );
+  const wrong: KvorumError[] = [];
+  for (const file of files) {
+    await loadScenarioFile(file).catch((thrown: unknown) => wrong.push(KvorumError.from(thrown)));
+  }
   const problems = wrong.flatMap(({ message }) => message.split("\n"));
   if (problems.length > 0) {
-    throw new KvorumError("invalid_config", problems.join("\n"), { details: { problems } });
+    const runtime = wrong.map(({ details }) => details.runtime).find((it) => it !== undefined);
+    throw new KvorumError("invalid_config", problems.join("\n"), { details: { problems, runtime } });
   }
   const good = files.map((file) => `${shownPath(file)}: ${paint.good("ok")}\n`);
   return { document: { ok: true, files }, text: good.join("") };

@@ -23,7 +23,7 @@ const loaded = new Map<string, LoadedScenario>();
 inheritDivertedConsole();
 serveTasks(async ({ file, seed, settings }: SeedTask) => {
   const known = loaded.get(file);
-  const scenario = await (known === undefined ? loadScenarioFile(file) : reloaded(known));
+  const scenario = await (known === undefined ? loadScenarioFile(file) : reloaded(known, "sim"));
   loaded.set(file, scenario);
   return runSeed(settings === undefined ? scenario : withSettings(scenario, settings), seed);
 });

@@ -77,7 +77,7 @@ export class PointRunner implements AsyncDisposable {
     const { loaded, command, interruption } = this.#options;
     for (const task of tasks) {
       const run = {
-        loaded: withSettings(await reloaded(loaded), task.settings),
+        loaded: withSettings(await reloaded(loaded, "live"), task.settings),
         seed: task.seed,
         command,
         interruption,

@@ -103,6 +103,11 @@ export class Kv {
     return new Kv({ submitter, database, consistency, timeoutMs, audit, observer, onClose: () => undefined });
   }
 
+  /** @internal For a handle that sends its operations through this one's client. */
+  static partsOf(kv: Kv): KvParts {
+    return kv.#session;
+  }
+
   /** Reads the entry for `key` at the requested consistency. Its value is null if the key does not exist. */
   // Overloaded: with one signature, TypeScript infers a T that includes null when it compares this class with Deno.Kv.
   get<T = unknown>(key: KvKey): Promise<KvEntryMaybe<T>>;

@@ -10,7 +10,7 @@ import { type AuditOptions, auditFrom } from "./observers/audit-options.ts";
 import { openCluster } from "./open-submitter.ts";
 import { assertConsistency, assertDatabase, assertTimeout, clientRegionFrom } from "./options.ts";
 import { fetchClusterEndpoints } from "./remote/cluster-endpoints.ts";
-import { findStoreRedirect } from "./store-redirect.ts";
+import { openRedirected } from "./store-redirect.ts";
 import type { Submitter } from "./submitter.ts";
 import { type KvTarget, parseTarget, type StoreTarget } from "./target.ts";
 
@@ -74,16 +74,14 @@ export async function openKvWith(
   assertTimeout(timeoutMs);
   const clientRegion = clientRegionFrom(options.region);
   const audit = auditFrom(options, environment);
+  const redirected = openRedirected(target, parsed, database);
+  if (redirected !== undefined) {
+    return new Kv({ consistency, timeoutMs, ...(await redirected) });
+  }
   switch (parsed.kind) {
     case "memory":
-    case "folder": {
-      const redirected = findStoreRedirect()?.(target === undefined ? undefined : parsed, database);
-      return new Kv({
-        consistency,
-        timeoutMs,
-        ...((await redirected) ?? { submitter: await openStore(parsed), database }),
-      });
-    }
+    case "folder":
+      return new Kv({ consistency, timeoutMs, submitter: await openStore(parsed), database });
     case "cluster": {
       const submitter = await openCluster(parsed, { ...options, clientRegion, timeoutMs });
       return new Kv({ submitter, database, consistency, timeoutMs, audit });

@@ -1,6 +1,6 @@
 // openSubmitter(): the remote client of a cluster, without the Kv API on top of it.
 
-import { randomBytes } from "node:crypto";
+import { randomFillSync } from "node:crypto";
 import { bytesToHex, type ClientId, parseClientId, type Region } from "@kvorum/base";
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import type { KvConnection } from "@kvorum/protocol";
@@ -88,6 +88,7 @@ function confined(connection: KvConnection, named: ClusterTarget["addresses"]): 
   };
 }
 
+/** Not from randomBytes, which a seeded run replaces: a cluster would take the commits of a repeated id for retries. */
 function createClientId(): ClientId {
-  return parseClientId(bytesToHex(randomBytes(CLIENT_ID_BYTES)));
+  return parseClientId(bytesToHex(randomFillSync(new Uint8Array(CLIENT_ID_BYTES))));
 }

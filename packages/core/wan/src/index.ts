@@ -1,3 +1,4 @@
+export { conditionsBetween } from "./client-link.ts";
 export { clientRegionHint, isClientRegion, resolveClientRegion, withClientRegions } from "./client-region.ts";
 export { type ConfigProblem, configError } from "./config-problem.ts";
 export { createLatencyMatrix, type LatencyMatrix, type LinkSettings, ROUND_TRIP_ORIGINS } from "./latency-matrix.ts";

@@ -71,6 +71,8 @@ export interface ClusterClock {
   wallMs(): number;
   /** Resolves at the instant, never before it; at once when the signal is aborted. */
   sleepUntil(atMs: number, signal: AbortSignal): Promise<void>;
+  /** Only on virtual time, which stands still until `work` has settled. */
+  suspendDuring?(work: Promise<unknown>): void;
 }
 
 /** A node's status, without the process-specific fields. */

@@ -3,13 +3,13 @@
 import { Buffer } from "node:buffer";
 import { ChildProcess } from "node:child_process";
 import { Socket } from "node:net";
-import { resolve } from "node:path";
-import { Kv, type KvParts, redirectStores, type StoreTarget, v8Serializer } from "@kvorum/sdk";
-import { installOpenKv } from "../install-open-kv.ts";
+import { Kv, type KvParts, v8Serializer } from "@kvorum/sdk";
+import { hostDenoKvPackage } from "../host/deno-kv-package.ts";
+import { hostStores } from "../host/stores.ts";
 import { deno, mapArguments, replaceProperty } from "./deno-api.ts";
 import type { HookParts } from "./hook-parts.ts";
 import { CALL_TIMEOUT_MS } from "./limits.ts";
-import { patchDenoCron, patchDenoKvPackage, patchDenoWorker } from "./patch-deno-runtime.ts";
+import { patchDenoCron, patchDenoWorker } from "./patch-deno-runtime.ts";
 import { patchDenoServers } from "./patch-deno-servers.ts";
 import { patchDevServers } from "./patch-dev-servers.ts";
 import { patchNodeHttp } from "./patch-node-http.ts";
@@ -22,14 +22,19 @@ const PREFIX = "NODE_OPTIONS=";
 
 export type OpenDatabase = (database: string) => Promise<Omit<KvParts, "consistency" | "timeoutMs">>;
 
-export function installPatches(parts: HookParts, openDatabase: OpenDatabase): void {
+/** @param isFinal whether the application's own tests cannot route its stores elsewhere */
+export function installPatches(parts: HookParts, openDatabase: OpenDatabase, { isFinal = false } = {}): void {
   const { config, link, ports } = parts;
-  const openStore = async (store: Store, name = ""): ReturnType<OpenDatabase> =>
+  const openParts = async (store: Store, name: string): ReturnType<OpenDatabase> =>
     await openDatabase(await link.resolveDatabase(store, name));
-  const openPath = async (path: string | undefined): Promise<Kv> =>
-    new Kv({ ...(await openStore(storeOfPath(path))), consistency: "strong", timeoutMs: CALL_TIMEOUT_MS });
-
-  redirectStores((target, database) => openStore(storeOfTarget(target), database));
+  hostStores({
+    takes: (entry) => entry !== "address",
+    openHandle: async (store) =>
+      new Kv({ ...(await openParts(store, "")), consistency: "strong", timeoutMs: CALL_TIMEOUT_MS }),
+    openParts,
+    isFinal,
+    definesDenoOnDemand: true,
+  });
   patchNodeHttp(parts);
   installSourceMaps();
   if (config.overridesPort) {
@@ -40,10 +45,9 @@ export function installPatches(parts: HookParts, openDatabase: OpenDatabase): vo
   }
   if (deno === undefined) {
     patchChildProcesses(config.preloadPath);
-    patchDenoKvPackage(openPath);
+    hostDenoKvPackage(process.argv[1] ?? "main.js");
     return;
   }
-  installOpenKv(openPath);
   patchDenoServers(deno, parts);
   patchDenoCron(deno, parts);
   patchDenoWorker(config.preloadPath);
@@ -53,19 +57,6 @@ export function installPatches(parts: HookParts, openDatabase: OpenDatabase): vo
       link.send({ kind: "test_started" });
     }
   });
-}
-
-function storeOfPath(path: string | undefined): Store {
-  if (path === undefined || path === ":memory:") {
-    return { kind: path === undefined ? "default" : "memory" };
-  }
-  return /^https?:\/\//i.test(path) ? { kind: "url", url: path } : { kind: "path", absolutePath: resolve(path) };
-}
-
-function storeOfTarget(target: StoreTarget | undefined): Store {
-  return target?.kind === "folder"
-    ? { kind: "path", absolutePath: resolve(target.directory) }
-    : (target ?? { kind: "default" });
 }
 
 /** Sends a copy's connections to its own servers, when it uses the ports that they named. */

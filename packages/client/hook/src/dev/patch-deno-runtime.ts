@@ -1,43 +1,9 @@
-// Patches of what only Deno has: web workers, Deno.cron, and the @deno/kv package.
+// Patches of what only Deno has: web workers and Deno.cron.
 
-import module from "node:module";
-import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { mustExist } from "@kvorum/base";
-import { KvU64 } from "@kvorum/sdk";
-import { createDenoKv, type KvBackend } from "../kv.ts";
 import { type DenoApi, isPermitted, mapArguments, replaceProperty } from "./deno-api.ts";
 import type { HookParts } from "./hook-parts.ts";
 import { CRON_METHOD, type Header } from "./recording.ts";
-
-const REPLACEMENTS = "kvorum.denoKvPackage";
-const PATCHED_FILE = /\/@deno\/kv\/(?<build>esm|script)\/(?<file>npm|kv_u64)\.js$/;
-
-/**
- * Replaces openKv and KvU64 of the npm package @deno/kv in Node. A global `Deno` would redirect it too, but would make other
- * libraries take Node for Deno.
- */
-export function patchDenoKvPackage(open: (path: string | undefined) => Promise<KvBackend>): void {
-  // Loader hooks slow down every import, so only programs that have the package get one.
-  if (![process.argv[1] ?? "main.js", "main.js"].some((file) => canResolvePackage(resolve(file)))) {
-    return;
-  }
-  const openKv = async (path?: string): Promise<unknown> => createDenoKv(await open(path || undefined));
-  Reflect.set(globalThis, Symbol.for(REPLACEMENTS), { openKv, _KvU64: KvU64 });
-  const registerHooks = mustExist(module.registerHooks, "module.registerHooks of Node 22.15");
-  registerHooks({
-    load(url, context, nextLoad) {
-      const loaded = nextLoad(url, context);
-      const { build, file } = PATCHED_FILE.exec(url)?.groups ?? {};
-      if (file === undefined) {
-        return loaded;
-      }
-      const name = file === "npm" ? "openKv" : "_KvU64";
-      const assignment = `${build === "esm" ? "" : "exports."}${name} = globalThis[Symbol.for("${REPLACEMENTS}")].${name};`;
-      return { ...loaded, source: `${loaded.source}\n${assignment}\n` };
-    },
-  });
-}
 
 /** Symbol.for() of this is a global with the URL of a wrapped worker. */
 const WORKER_URL = "kvorum.workerUrl";
@@ -91,15 +57,6 @@ export function patchDenoCron(deno: DenoApi, { config, recorder, http }: HookPar
   replaceProperty(deno, "cron", (name: string, ...rest: (object | (() => unknown))[]) =>
     cron(name, ...rest.map((given) => (typeof given === "function" ? wrap(name, () => given()) : given))),
   );
-}
-
-function canResolvePackage(fromFile: string): boolean {
-  try {
-    module.createRequire(fromFile).resolve("@deno/kv");
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 function moduleOf(source: string): string {

@@ -1,7 +1,7 @@
 // One thread of an application that `kvorum races` has started: its servers take only replayed requests, and nothing leaves it.
 
 import { Buffer } from "node:buffer";
-import { deno, programName } from "../dev/deno-api.ts";
+import { programName } from "../dev/deno-api.ts";
 import type { HttpObserver, ReceivedRequest, ServerAddress } from "../dev/hook-parts.ts";
 import { installPatches, type OpenDatabase } from "../dev/install-patches.ts";
 import { type FetchTarget, interceptFetch } from "../dev/intercept-fetch.ts";
@@ -10,7 +10,6 @@ import { CRON_METHOD, type Recording, type SavedFetch, type SavedHttp } from "..
 import { type RecordedRequest, RequestRecorder } from "../dev/request-recorder.ts";
 import { LOCAL_HOST, ServerPorts } from "../dev/server-ports.ts";
 import { SupervisorLink } from "../dev/supervisor-link.ts";
-import { pinOpenKv } from "../install-open-kv.ts";
 import { CronJobs, type RunJob } from "./cron-jobs.ts";
 import { isolate } from "./isolate.ts";
 import { REPLAY_HEADER, type ReceivedResponse, type ReplayTarget, ServerClient } from "./send-request.ts";
@@ -68,11 +67,9 @@ export class ReplayHost<Caller> implements HttpObserver {
       isInRequest: () => this.#exchange !== undefined || options.isInQueueHandler(),
       refuse: (effect) => this.#refuse(effect),
     });
-    installPatches({ config, link, recorder: this.#recorder, ports, http: this }, options.openDatabase);
-    // In Node, only an import of kvorum/register defines Deno.openKv.
-    if (deno !== undefined) {
-      pinOpenKv();
-    }
+    installPatches({ config, link, recorder: this.#recorder, ports, http: this }, options.openDatabase, {
+      isFinal: true,
+    });
     interceptFetch((target, send) => this.#fetch(target, send));
   }
 

@@ -9,7 +9,7 @@ import { ofOneHistory } from "../operator/histories.ts";
 import type { Operator } from "../operator/operator.ts";
 import { type ClusterRecord, grpcAddressOf } from "./cluster-record.ts";
 import { convertTimestamps } from "./convert-timestamps.ts";
-import { liveClock } from "./live-clock.ts";
+import { HAS_MACHINE_CLOCK, liveClock } from "./live-clock.ts";
 import { findRefusal } from "./refusal.ts";
 
 /** `answer` is null where none came. */
@@ -34,7 +34,7 @@ export class ClusterConnections implements Operator, Disposable {
     this.#connections = new Map(
       record.datacenters.map((node) => {
         const admin = connectAdmin(grpcAddressOf(node), record.access);
-        return [node.datacenter, record.site.kind === "hosts" ? convertTimestamps(admin) : admin];
+        return [node.datacenter, record.site.kind === "hosts" || !HAS_MACHINE_CLOCK ? convertTimestamps(admin) : admin];
       }),
     );
   }

@@ -2,9 +2,3 @@
 
 /** Real time without progress after which virtual time skips to the application's next timer. Local I/O takes less. */
 export const TIMER_SKIP_AFTER_MS = 50;
-
-/** The virtual time that an iteration of the event loop takes. If it took none, a loop that polls the clock would never end. */
-export const IMMEDIATE_DELAY_MS = 0.01;
-
-/** A longer delay counts as 1 ms, as in Node and Deno. */
-export const TIMER_DELAY_MS_MAX = 2 ** 31 - 1;

@@ -1,14 +1,19 @@
-// Routes an application's Deno.openKv() handles to the current test's cluster. The state is global because Deno.openKv is.
-import { createHash } from "node:crypto";
-import { resolve } from "node:path";
+// Routes an application's stores to the current test's cluster.
 import { KvorumError } from "@kvorum/base";
-import { DenoKv, HandleRouter, installOpenKv, type Route, RoutedBackend } from "@kvorum/hook";
+import {
+  type ApplicationClock,
+  ApplicationTimers,
+  HANDLE_ROUTER,
+  hostEnvironment,
+  interceptOpenKv,
+  type Route,
+  type Timer,
+} from "@kvorum/hook/host";
 import { realTime } from "@kvorum/runtime";
 import type { EmulatedCluster } from "../simulated/emulated-cluster.ts";
-import { ApplicationTimers, type Timer } from "./application-timers.ts";
 import { TIMER_SKIP_AFTER_MS } from "./limits.ts";
-import { type ApplicationClock, replaceClocks } from "./replace-clocks.ts";
-import { replaceProperties } from "./replace-properties.ts";
+
+export { installRoutedOpenKv } from "@kvorum/hook/host";
 
 export interface RouteOpenKvOptions {
   /** Where the application runs. Default: the topology's primary region. */
@@ -20,19 +25,6 @@ export interface RouteOpenKvOptions {
 export interface OpenKvRouting extends Disposable {
   /** Runs `work` as if in `region`, including what it does asynchronously. Several may run concurrently. */
   inRegion<T>(region: string, work: () => T): T;
-}
-
-const NATIVE_METHODS = ["get", "getMany", "list", "set", "delete", "atomic", "enqueue", "watch", "listenQueue"];
-
-/** The router of all handles that the routed Deno.openKv() returns. */
-export const HANDLE_ROUTER: HandleRouter = new HandleRouter();
-const NativeKv: { readonly prototype: object } | undefined = Reflect.get(globalThis, "Deno")?.Kv;
-let current: AbortController | undefined;
-let memoryDatabases = 0;
-
-/** From now on Deno.openKv() returns handles that follow routeOpenKv(). */
-export function installRoutedOpenKv(): void {
-  installOpenKv(async (path) => new RoutedBackend(HANDLE_ROUTER, databaseOf(path)));
 }
 
 /**
@@ -62,44 +54,9 @@ export function routeOpenKv(
   interceptOpenKv(routing)(routeTo(region));
   if (virtualTime) {
     const clock = createClusterClock(cluster, ended);
-    replaceClocks(() => clock, ended);
+    hostEnvironment({ findClock: () => clock, findCompute: () => (start) => cluster.suspendDuring(start()) }, ended);
   }
   return { inRegion: (name, work) => HANDLE_ROUTER.run(routeTo(name), work), [Symbol.dispose]: () => routing.abort() };
-}
-
-/**
- * Takes over Deno.openKv() until `routing` is aborted, which the next call does.
- * @returns a function that sets where the handles' calls go
- */
-export function interceptOpenKv(routing: AbortController): (route: Route) => void {
-  current?.abort();
-  current = routing;
-  installRoutedOpenKv();
-  if (NativeKv !== undefined && NativeKv !== DenoKv) {
-    replaceProperties(
-      NativeKv.prototype,
-      Object.fromEntries(NATIVE_METHODS.map((name) => [name, refuseNativeHandle])),
-      routing.signal,
-    );
-  }
-  return (route) => HANDLE_ROUTER.setDefault(route);
-}
-
-function databaseOf(path: string | undefined): string {
-  if (path === undefined) {
-    return "";
-  }
-  return path === ":memory:"
-    ? `memory-${++memoryDatabases}`
-    : `path-${createHash("sha256").update(resolve(path)).digest("hex").slice(0, 16)}`;
-}
-
-/** Otherwise a test would pass against SQLite without ever reaching the cluster. */
-function refuseNativeHandle(): never {
-  throw new KvorumError(
-    "invalid_argument",
-    'this handle is on Deno\'s own store and cannot be routed: import "kvorum/testing/register" before the module that opened it',
-  );
 }
 
 /**

@@ -22,7 +22,7 @@ export interface ClusterTime {
   until(isDone: () => boolean, withinMs: number): Promise<boolean>;
   /** The current clock callback settled a promise: its reactions run before the next callback. */
   promiseSettled(): void;
-  /** Suspends the cluster until `work`, a real disk operation, settles. */
+  /** Suspends the cluster until `work`, which takes real time, settles. */
   suspendDuring(work: Promise<unknown>): void;
   /** Stops time and cancels all timers. */
   stop(): void;

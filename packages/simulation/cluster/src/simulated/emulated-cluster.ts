@@ -100,6 +100,12 @@ export class EmulatedCluster extends FaultCalls<void> {
     await this.#cluster.time.sleepUntil(atMs, signal);
   }
 
+  /** @internal Virtual time stands still until `work` has settled. */
+  suspendDuring<T>(work: Promise<T>): Promise<T> {
+    this.#cluster.time.suspendDuring(work);
+    return work;
+  }
+
   /** Calls back when `nowMs` reaches `atMs`. Unlike sleepUntil, it does not advance time. @returns a function that cancels it */
   callAt(atMs: number, callback: () => void): () => void {
     const { time } = this.#cluster;

@@ -4,6 +4,7 @@ export { type CreateClusterOptions, createCluster } from "./create-cluster.ts";
 export type { ClockSettings } from "./datacenter-clock.ts";
 export type { DatacenterStatus } from "./datacenter-status.ts";
 export type { ClientOptions, EmulatedCluster, ObservedDatacenter } from "./emulated-cluster.ts";
+export { SIM_EPOCH_MS } from "./limits.ts";
 export type { SimClient } from "./sim-client.ts";
 export { createSimCluster, SimCluster, type SimClusterOptions } from "./sim-cluster.ts";
 export type { SimDatacenter } from "./sim-datacenter.ts";

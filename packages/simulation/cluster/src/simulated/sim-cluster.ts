@@ -136,6 +136,7 @@ export class SimCluster implements Cluster {
       nowMs: () => time.clock.now(),
       wallMs: () => SIM_EPOCH_MS + time.clock.now(),
       sleepUntil: (atMs, signal) => time.sleepUntil(atMs, signal),
+      suspendDuring: (work) => time.suspendDuring(work),
     };
     this.#random = createPrng(seed, "cluster");
     this.#initialConfiguration = { voters: votersOf(topology), outgoing: [], learners: learnersOf(topology) };

@@ -1,8 +1,7 @@
 // Loads a races file and checks it. For a process of its own: the application's local stores stay redirected.
 import { pathToFileURL } from "node:url";
 import { KvorumError } from "@kvorum/base";
-import { pinOpenKv } from "@kvorum/hook";
-import { redirectStores } from "@kvorum/sdk";
+import { hostStores, ROUTED_STORES } from "@kvorum/hook/host";
 import { LOAD_TIMEOUT_MS } from "../limits.ts";
 import type { Snapshot } from "../model/log.ts";
 import { createWaits, describeFailure } from "../options.ts";
@@ -21,9 +20,13 @@ export async function findRacesInFile(
   { accept, ...options }: FindRacesOptions & { readonly accept: readonly string[] },
 ): Promise<RaceReport> {
   catchUnhandled("unhandledRejection");
-  redirectStores(async (_, database) => ({ ...followingParts(), database }));
+  // kvorum's openKv() gets the database that `setup` and the actions receive, whatever its path.
+  hostStores({
+    ...ROUTED_STORES,
+    isFinal: true,
+    openParts: async (_, database) => ({ ...followingParts(), database }),
+  });
   return await withRunner(async (execute) => {
-    pinOpenKv();
     // A job would run at a real time, and Deno has the function only with a flag.
     Object.defineProperty(Reflect.get(globalThis, "Deno"), "cron", {
       value: () => new Promise(() => {}),

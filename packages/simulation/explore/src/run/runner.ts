@@ -1,8 +1,8 @@
 // Connects an application to one run after another. Globals and Deno.openKv() are shared, so searches are serialized.
 import process from "node:process";
 import { KvorumError, parseClientId } from "@kvorum/base";
+import { interceptOpenKv } from "@kvorum/hook/host";
 import { Kv, type KvCall, type KvObserver, type KvParts, QUEUE_KEEP_MS, type Submitter } from "@kvorum/sdk";
-import { interceptOpenKv } from "@kvorum/sim-cluster/routing";
 import { RUN_ATTEMPTS_MAX } from "../limits.ts";
 import type { Snapshot } from "../model/log.ts";
 import { SnapshotCache } from "../model/snapshot-cache.ts";

@@ -1,6 +1,7 @@
 // The timers of a request that warms the application up. They run on real time, and would otherwise fire during some later run.
+
+import { type ApplicationClock, ApplicationTimers } from "@kvorum/hook/host";
 import { realTime } from "@kvorum/runtime";
-import { type ApplicationClock, ApplicationTimers } from "@kvorum/sim-cluster/routing";
 import { LATE_TIMER_DELAY_MS_MAX, LATE_TIMERS_MAX } from "../limits.ts";
 
 let current: ApplicationClock["timers"] | undefined;

@@ -1,8 +1,8 @@
 // Loads a YAML, TypeScript or JavaScript scenario file, with its topology.
 import { existsSync, statSync } from "node:fs";
 import { basename, dirname, extname, relative, resolve } from "node:path";
-import { codeOf, KvorumError } from "@kvorum/base";
-import { loadTopology, topologyFilesIn } from "@kvorum/cluster";
+import { KvorumError, mustExist } from "@kvorum/base";
+import { type Cluster, loadTopology, topologyFilesIn } from "@kvorum/cluster";
 import { readTextFile } from "@kvorum/runtime/files";
 import {
   type ConfigProblem,
@@ -12,21 +12,19 @@ import {
   parseYamlFile,
   type Topology,
 } from "@kvorum/wan";
+import { scriptContext } from "../host/context.ts";
+import { loadFailure } from "../host/load-failure.ts";
 import { RAMP_FILE_BYTES_MAX } from "../limits.ts";
 import { hasRampFile, type PlayedScenario, scenarioFromInput, scenarioFromYaml } from "../run/load-scenario.ts";
 import type { RateTable, ReadRateTable } from "../schema/ramp-files.ts";
 import { findRegionProblems, withClientsOf } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
-import { failingAsCheck } from "../script/script-host.ts";
 import type { Play } from "../script/stage.ts";
 import { applySettings } from "../settings/apply-settings.ts";
 import type { Settings } from "../settings/setting-values.ts";
 import { libraryNames, MODULE_SUFFIXES } from "./find-scenario.ts";
 import { importScript } from "./import-script.ts";
 import { readRateTable } from "./read-rate-table.ts";
-
-const EARLY_CALL =
-  "a module reads or writes through Deno.openKv() while it is imported, before the cluster exists; move those calls into a function";
 
 export interface LoadedScenario {
   /** Absolute path. */
@@ -46,17 +44,20 @@ export interface LoadedScenario {
 
 /**
  * @param file absolute path
+ * @param mode of the run that follows, whose clock the top of a script gets
  * @throws KvorumError invalid_argument — there is no such file
  * @throws KvorumError invalid_config — it is no scenario: `file:line:column: what is wrong` for YAML
  */
-export async function loadScenarioFile(file: string): Promise<LoadedScenario> {
+export async function loadScenarioFile(file: string, mode: Cluster["mode"] = "sim"): Promise<LoadedScenario> {
   requireFile(file);
-  return MODULE_SUFFIXES.includes(extname(file)) ? await loadModule(file, tableReaderBeside(file)) : loadYaml(file);
+  return MODULE_SUFFIXES.includes(extname(file))
+    ? await loadModule(file, mode, tableReaderBeside(file))
+    : loadYaml(file);
 }
 
 /** For another run. A script is imported again, since its variables and the application's would carry over. */
-export async function reloaded(loaded: LoadedScenario): Promise<LoadedScenario> {
-  return loaded.play === null ? loaded : await loadModule(loaded.file, loaded.readTable);
+export async function reloaded(loaded: LoadedScenario, mode: Cluster["mode"]): Promise<LoadedScenario> {
+  return loaded.play === null ? loaded : await loadModule(loaded.file, mode, loaded.readTable);
 }
 
 /** @throws KvorumError invalid_argument — an unknown path, or a value that makes the scenario invalid */
@@ -133,8 +134,11 @@ function topologyNamed(file: string, name: string, fail: (message: string) => ne
   }
 }
 
-async function loadModule(file: string, readTable: ReadRateTable): Promise<LoadedScenario> {
-  const played = playedFrom(await importModule(file), file);
+async function loadModule(file: string, mode: Cluster["mode"], readTable: ReadRateTable): Promise<LoadedScenario> {
+  const exports = await importScript(file, mode).catch((thrown: unknown) => {
+    throw loadFailure(`${shownPath(file)} cannot be loaded`, thrown);
+  });
+  const played = playedFrom(exports, file);
   const { input } = played;
   const play = failingAsCheck(played.play);
   const scenario = hasRampFile(input) ? scenarioFromInput(input, readTable) : played.scenario;
@@ -155,14 +159,16 @@ async function loadModule(file: string, readTable: ReadRateTable): Promise<Loade
   return { file, scenario, input, play, topology, text: readTextFile(file, shownPath(file)), readTable };
 }
 
-async function importModule(file: string): Promise<unknown> {
-  try {
-    return await importScript(file);
-  } catch (thrown) {
-    const reason = thrown instanceof Error ? thrown.message : String(thrown);
-    const message = codeOf(thrown) === "cluster_not_found" ? EARLY_CALL : reason;
-    throw new KvorumError("invalid_config", `${shownPath(file)} cannot be loaded: ${message}`, { cause: thrown });
-  }
+/** What the play of a script's file throws becomes a failed check. A program that passes its own play to the runner gets the exception. */
+function failingAsCheck(play: Play): Play {
+  return async (stage) => {
+    const { fail } = mustExist(scriptContext.getStore(), "the task of a play").task;
+    try {
+      await play(stage);
+    } catch (thrown) {
+      fail(thrown);
+    }
+  };
 }
 
 function playedFrom(module: unknown, file: string): PlayedScenario {

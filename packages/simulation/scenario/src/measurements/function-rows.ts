@@ -68,9 +68,6 @@ export function functionChecks(records: readonly FunctionRecord[]): readonly Che
 
 /** Finds a mistake in the script that would otherwise pass. Failures of the cluster are not mistakes: only an expectation fails on them. */
 function findUnmeasured(records: readonly FunctionRecord[]): string | null {
-  if (records.some(({ hasWaitedOutside }) => hasWaitedOutside)) {
-    return "it waited for something outside the cluster, such as a file, the network or crypto.subtle, so its latency on virtual time means nothing; replace that with a timer, or run without --on sim";
-  }
   const started = records.filter(({ operations }) => operations.length > 0);
   const broken = started.filter(({ operations }) =>
     operations.every((it) => it.outcome === "failed" && !it.hasFailedCall),
@@ -79,7 +76,7 @@ function findUnmeasured(records: readonly FunctionRecord[]): string | null {
     return `every operation in ${formatList(broken.map(({ region }) => region))} failed, although none of its calls did`;
   }
   return started.length > 0 && started.every(({ calls }) => calls === 0)
-    ? "it made no call on the cluster: use the client that it is given, or Deno.openKv(); openKv() of kvorum opens another store"
+    ? "it made no call on the cluster: use the client that it is given, or openKv() without an address"
     : null;
 }
 

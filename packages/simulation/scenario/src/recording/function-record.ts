@@ -45,8 +45,6 @@ export class FunctionRecord {
   readonly operations: FunctionOperation[] = [];
   /** The acknowledged commits by versionstamp, in the order of their acknowledgement. */
   readonly commits = new Map<string, { readonly operation: FunctionOperation; readonly place: string | null }>();
-  /** Virtual time advanced by an arbitrary amount while an operation waited for something outside the run. */
-  hasWaitedOutside = false;
   #calls = 0;
   readonly #exceptions = new Map<string, FunctionException>();
 

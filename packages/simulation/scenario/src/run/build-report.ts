@@ -382,7 +382,7 @@ function runChecks(findings: Findings, topology: Topology, isSampled: boolean): 
     ...(sharing.wasDropped ? [DROPPED_CHECK] : []),
     ...findings.drivers.flatMap(({ checks }) => checks).map(ofSample),
     ...functionChecks(findings.script?.functions.records ?? []),
-    ...(findings.script?.notes.checks ?? []),
+    ...(findings.script?.checks ?? []),
     {
       name: "run: went to its end",
       ok: !findings.aborted,

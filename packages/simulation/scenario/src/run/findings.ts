@@ -51,5 +51,5 @@ export interface Findings {
   readonly samples: Pick<ClusterSampler, "replicas" | "machines">;
   readonly spaceTimeTraces: Traces;
   /** Null without a play and without function workloads. */
-  readonly script: Pick<ScriptRun, "notes" | "stalls" | "functions" | "hasCutOff"> | null;
+  readonly script: Pick<ScriptRun, "notes" | "stalls" | "functions" | "hasCutOff" | "checks" | "warnings"> | null;
 }

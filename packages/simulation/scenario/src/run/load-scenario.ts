@@ -5,6 +5,7 @@ import type { ReadRateTable } from "../schema/ramp-files.ts";
 import type { ScenarioInput } from "../schema/scenario-fields.ts";
 import { type Scenario, scenarioSchemaOf } from "../schema/scenario-schema.ts";
 import type { Stage } from "../script/stage.ts";
+import type { WorkloadFunction } from "../workload/kinds/function.ts";
 
 /**
  * Parses a YAML scenario.
@@ -34,6 +35,19 @@ export interface PlayedScenario {
   readonly play: (stage: Stage) => Promise<void>;
 }
 
+/** A workload whose function gets the application. */
+export type ScriptWorkload<App, Workload = NonNullable<ScenarioInput["workloads"]>[number]> = Workload extends {
+  readonly kind: "function";
+}
+  ? Omit<Workload, "run"> & { readonly run: WorkloadFunction<App> }
+  : Workload;
+
+/** The settings of a script. `App` is what its `application` imports. */
+export type ScriptInput<App> = Omit<ScenarioInput, "application" | "workloads"> & {
+  readonly application?: (() => Promise<App>) | undefined;
+  readonly workloads?: readonly ScriptWorkload<NoInfer<App>>[] | undefined;
+};
+
 /**
  * Defines a TypeScript scenario. A file in scenarios/ exports the result as `scenario`.
  * @param play runs once, beside the workloads, from the start of the load
@@ -47,6 +61,10 @@ export interface PlayedScenario {
  *   ],
  * });
  */
+export function defineScenario<App = unknown>(
+  input: ScriptInput<App>,
+  play?: (stage: Stage<App>) => Promise<void>,
+): PlayedScenario;
 export function defineScenario(input: ScenarioInput, play?: PlayedScenario["play"]): PlayedScenario {
   const script = { input, play: play ?? (() => Promise.resolve()) };
   if (!hasRampFile(input)) {

@@ -30,6 +30,7 @@ export function warningsOf(
     ...(sharing.hasJoinedAudit ? [JOINED_AUDIT_WARNING] : []),
     ...reconnectionWarnings(reconnections),
     ...(script?.hasCutOff ? [UNFINISHED_SCRIPT_WARNING] : []),
+    ...(script?.warnings ?? []),
     ...stallWarnings(omissions, recorder.originAtMs),
     ...[describeLatencyTable(topology, clients)].filter((it) => it !== null),
   ];

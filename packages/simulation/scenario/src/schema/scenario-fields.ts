@@ -126,6 +126,13 @@ export const scenarioFields = z.strictObject({
     .readonly()
     .optional()
     .describe("consecutive parts of the measured time"),
+  application: z
+    .custom<() => Promise<unknown>>(
+      (load) => typeof load === "function",
+      'expected a function such as () => import("./db.ts"), which only a script can have',
+    )
+    .optional()
+    .describe("imports the application, of which each region gets a copy; not in YAML"),
   workloads: listUpTo(WORKLOADS_MAX, workloadSchema)
     .default([])
     .describe("the clients and what they do; they run concurrently"),

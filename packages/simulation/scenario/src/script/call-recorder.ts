@@ -5,9 +5,11 @@ import type { ClusterClock } from "@kvorum/cluster";
 import { versionstampToHex } from "@kvorum/keyspace";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { KvCall, KvObserver } from "@kvorum/sdk";
+import { scriptContext } from "../host/context.ts";
+import type { ScriptHost } from "../host/script-host.ts";
+import type { Call, CallSink, Task } from "../host/task.ts";
 import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
-import type { Call, CallSink, ScriptHost, Task } from "./task.ts";
 
 export interface CallRecorderOptions {
   readonly clock: ClusterClock;
@@ -36,6 +38,11 @@ export class CallRecorder implements CallSink {
 
   /** Counts the call as one operation of its region. */
   ended(call: Pick<Call, "region" | "kind" | "intendedAtMs" | "endedAtMs" | "code">): void {
+    // What precedes the load, such as the start of an application, counts only for durability.
+    const { originAtMs } = this.#options.recorder;
+    if (originAtMs === 0 || call.intendedAtMs < originAtMs) {
+      return;
+    }
     if (call.code === null) {
       this.#options.recorder.succeeded(call);
     } else {
@@ -53,7 +60,7 @@ export class CallRecorder implements CallSink {
       roundTrip: (operation, call, send) =>
         operation.kind === "commit" || (operation.kind === "read" && call.method !== "watch")
           ? this.#record(client, { operation, call }, () => observer.roundTrip(operation, call, send))
-          : observer.roundTrip(operation, call, send).finally(host.wake),
+          : host.serve(() => observer.roundTrip(operation, call, send)),
       // A handler does not work for the task that started its listener.
       message: (_, handle) => host.run(handlerTask, handle),
     };
@@ -65,12 +72,13 @@ export class CallRecorder implements CallSink {
     send: () => Promise<Outcome>,
   ): Promise<Outcome> {
     const { clock, writes, host } = this.#options;
-    const sink: CallSink = host.currentTask()?.calls ?? this;
+    const task = scriptContext.getStore()?.task;
+    const sink: CallSink = task?.calls ?? this;
+    host.waits?.check(task);
     sink.started?.();
     const sentAtMs = clock.nowMs();
-    const outcome = await send();
+    const outcome = await host.serve(send);
     const endedAtMs = clock.nowMs();
-    host.wake();
     let versionstamp: string | null = null;
     if (outcome.kind === "committed") {
       const { datacentersDurable } = outcome;

@@ -1,12 +1,15 @@
 // Runs the operations of all function workloads, each as a task of its own, and records how each ended.
 import { formatDuration, type Region } from "@kvorum/base";
 import type { ClusterClock, ClusterKv } from "@kvorum/cluster";
-import type { Route } from "@kvorum/sim-cluster/routing";
+import { HANDLE_ROUTER, type Route } from "@kvorum/hook/host";
+import type { ApplicationCopy } from "../host/application-copy.ts";
+import { describeException } from "../host/describe-exception.ts";
+import type { ScriptHost } from "../host/script-host.ts";
+import type { Call, CallSink, DescribedException, RealWait, Task } from "../host/task.ts";
 import { FUNCTION_GRACE_MS, IN_FLIGHT_MAX } from "../limits.ts";
 import { type FunctionOperation, FunctionRecord } from "../recording/function-record.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { ClientRequest, FunctionClient, FunctionPort } from "../workload/workload-driver.ts";
-import type { Call, CallSink, DescribedException, ScriptHost } from "./task.ts";
 
 export interface FunctionRunnerOptions {
   readonly clock: ClusterClock;
@@ -16,6 +19,8 @@ export interface FunctionRunnerOptions {
   /** Aborted when the load has ended. */
   readonly ended: AbortSignal;
   readonly open: (request: ClientRequest) => Promise<{ kv: ClusterKv; route: Route }>;
+  /** Empty without an application. */
+  readonly copies: ReadonlyMap<string, ApplicationCopy>;
   readonly primaryRegion: () => Region;
 }
 
@@ -55,7 +60,7 @@ export class FunctionRunner implements FunctionPort {
     const { kv, route } = await this.#options.open(request);
     return {
       run: (intendedAtMs, work) =>
-        this.#options.host.router.run(route, () => this.#run(record, intendedAtMs, () => work(kv))),
+        HANDLE_ROUTER.run(route, () => this.#run(record, intendedAtMs, (app) => work(kv, app))),
       refuse: (intendedAtMs) => {
         const operation = record.begin(intendedAtMs);
         const sample = { region: record.region, kind: null, intendedAtMs, endedAtMs: intendedAtMs };
@@ -77,31 +82,40 @@ export class FunctionRunner implements FunctionPort {
     }
   }
 
-  #run(record: FunctionRecord, intendedAtMs: number, work: () => unknown): Promise<void> {
-    const { clock, host, ended } = this.#options;
+  async #run(record: FunctionRecord, intendedAtMs: number, work: (app: unknown) => unknown): Promise<void> {
+    const { clock, host, ended, copies } = this.#options;
+    const copy = copies.get(record.region);
     const operation = record.begin(intendedAtMs);
-    return new Promise((resolve) => {
-      const end = (exception: DescribedException | null): void => {
-        this.#running.delete(end);
-        if (exception !== null) {
-          this.#fail(record, operation, exception);
-        }
-        resolve();
-      };
-      const checkWait = (): void => {
-        record.hasWaitedOutside ||= operation.outcome === "running" && host.hasWaitedOutside();
-      };
-      const succeed = (): void => {
-        checkWait();
-        operation.end(clock.nowMs(), "succeeded");
-        end(null);
-      };
-      const fail = (thrown: unknown): void => end(host.describe(thrown));
-      const calls = { started: checkWait, ended: (call: Call) => this.#addCall(record, operation, call) };
-      this.#running.add(end);
-      host.wake();
-      host.run({ ended, fail, calls }, async () => await requirePromise(work())).then(succeed, fail);
-    });
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const end = (exception: DescribedException | null): void => {
+      if (exception === OVERDUE) {
+        host.waits?.checkOvertaken(task);
+      }
+      this.#running.delete(end);
+      if (exception !== null) {
+        this.#fail(record, operation, exception);
+      }
+      resolve();
+    };
+    const discard = (wait: RealWait): boolean => {
+      if (operation.outcome === "running") {
+        this.#fail(record, operation, { ...wait, kind: "real wait", isAssertion: false });
+      }
+      return this.#running.has(end);
+    };
+    const fail = (thrown: unknown): void => end(describeException(thrown));
+    const task: Task = { ended, fail, discard, calls: { ended: (call) => this.#addCall(record, operation, call) } };
+    const succeed = (): void => {
+      operation.end(clock.nowMs(), "succeeded");
+      end(null);
+    };
+    this.#running.add(end);
+    await host.waits?.resume();
+    host
+      .run(task, async () => await requirePromise(work(copy?.exports)), copy)
+      .finally(() => host.waits?.check(task, () => `the end of ${record.name}`))
+      .then(succeed, fail);
+    await promise;
   }
 
   #addCall(record: FunctionRecord, operation: FunctionOperation, call: Call): void {

@@ -1,7 +1,7 @@
 // One stage.measure(). It takes the place of the calls that begin and end within it, unless they contradict its label.
 import type { ErrorCode, Region } from "@kvorum/base";
+import type { Call, CallSink } from "../host/task.ts";
 import type { OperationKind } from "../recording/operation-kind.ts";
-import type { Call, CallSink } from "./task.ts";
 
 interface Label {
   readonly region: Region;
@@ -45,7 +45,10 @@ export class Measurement implements CallSink {
    * @returns how the calls contradict the label; null if they do not
    */
   end(endedAtMs: number, code: ErrorCode | null): string | null {
-    const calls = this.#calls ?? [];
+    const calls = this.#calls;
+    if (calls === null) {
+      return null;
+    }
     const contradiction = this.#findContradiction(calls);
     if (contradiction !== null) {
       this.cancel();
@@ -72,12 +75,14 @@ export class Measurement implements CallSink {
     return null;
   }
 
-  /** Each call counts as what it is. */
-  cancel(): void {
-    for (const call of this.#calls ?? []) {
+  /** Each call counts as what it is. @returns whether the measurement was still running */
+  cancel(): boolean {
+    const calls = this.#calls;
+    for (const call of calls ?? []) {
       this.#outer.ended(call);
     }
     this.#calls = null;
+    return calls !== null;
   }
 
   #findContradiction(calls: readonly Call[]): string | null {

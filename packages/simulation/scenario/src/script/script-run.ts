@@ -1,8 +1,14 @@
 // The script of one run: its play, its function workloads, and the clients of both.
 import { assert, type ClientId, KvorumError, type Region } from "@kvorum/base";
 import type { Cluster, ClusterKv } from "@kvorum/cluster";
+import { HANDLE_ROUTER, type Route } from "@kvorum/hook/host";
+import type { Check } from "@kvorum/report";
 import { Kv, type KvObserver } from "@kvorum/sdk";
-import type { Route } from "@kvorum/sim-cluster/routing";
+import { ApplicationCopy } from "../host/application-copy.ts";
+import { BroadcastChannels } from "../host/broadcast-channels.ts";
+import { describeException } from "../host/describe-exception.ts";
+import { prepareProcess, ScriptHost } from "../host/script-host.ts";
+import { type CallSink, exceptionText, type Task } from "../host/task.ts";
 import { FUNCTION_GRACE_MS } from "../limits.ts";
 import { LinkedAbortController } from "../linked-abort-controller.ts";
 import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
@@ -11,11 +17,10 @@ import type { Timeline } from "../timeline/timeline.ts";
 import type { ClientRequest } from "../workload/workload-driver.ts";
 import { CallRecorder, type ScriptClient } from "./call-recorder.ts";
 import { FunctionRunner } from "./function-runner.ts";
+import { realWaitChecks, realWaitWarnings, sharedMemoryWarnings } from "./host-findings.ts";
 import { PendingOperations } from "./pending-operations.ts";
-import { createScriptHost } from "./script-host.ts";
 import { createStage, type Play, type StageNotes } from "./stage.ts";
 import { Stalls } from "./stalls.ts";
-import { type CallSink, exceptionText, type ScriptHost, type Task } from "./task.ts";
 
 export interface OpenOptions {
   /** Its reads count in no result. */
@@ -25,6 +30,7 @@ export interface OpenOptions {
 }
 
 export interface ScriptRunOptions {
+  readonly scenario: { readonly application?: (() => Promise<unknown>) | undefined };
   readonly cluster: Cluster;
   readonly recorder: RunRecorder;
   readonly writes: AcknowledgedWrites;
@@ -61,12 +67,17 @@ export class ScriptRun {
   readonly #playTask: Task;
   readonly #pending = { play: new PendingOperations(), functions: new PendingOperations() };
   readonly #playClients: ClusterKv[] = [];
+  readonly #copies = new Map<string, ApplicationCopy>();
+  /** Those in which the script's code has a client of its own. */
+  readonly #playRegions = new Set<Region>();
+  /** The first of each job. */
+  readonly #cronFailures = new Map<string, string>();
   #timeline: Timeline | undefined;
 
   constructor(options: ScriptRunOptions) {
     const { cluster, recorder, writes, signal } = options;
     const { clock } = cluster;
-    const host = createScriptHost(cluster);
+    const host = ScriptHost.forRun(cluster.mode);
     this.#options = options;
     this.#host = host;
     this.#calls = new CallRecorder({ clock, recorder, writes, host });
@@ -82,7 +93,12 @@ export class ScriptRun {
     this.#playTask = { ended: this.#playEnded.signal, fail: (thrown) => this.#failPlay(thrown), calls };
     const ended = this.#loadEnded.signal;
     this.functions = new FunctionRunner({
-      ...{ clock, recorder, host, ended, calls: this.#calls },
+      clock,
+      recorder,
+      host,
+      ended,
+      calls: this.#calls,
+      copies: this.#copies,
       open: (request) => this.#openForFunctions(request),
       primaryRegion: () => this.#primaryRegion(),
     });
@@ -100,13 +116,78 @@ export class ScriptRun {
     return !this.#options.signal.aborted && Object.values(this.#pending).some((pending) => pending.hasCutOff);
   }
 
-  /** After the workloads have opened their clients. Outside a function, Deno.openKv() is in the primary region. */
+  get checks(): readonly Check[] {
+    const { waits } = this.#host;
+    return [...(waits ? realWaitChecks(waits) : []), ...this.notes.checks];
+  }
+
+  get warnings(): readonly string[] {
+    const { waits, hasImported } = this.#host;
+    const regions = new Set([...this.#playRegions, ...this.functions.records.map(({ region }) => region)]);
+    return [
+      ...(hasImported && regions.size > 1 ? sharedMemoryWarnings() : []),
+      ...(waits ? realWaitWarnings(waits) : []),
+      ...this.#cronFailures.values(),
+    ];
+  }
+
+  /**
+   * After the workloads have opened their clients. Outside a function and a copy, Deno.openKv() is in the primary region.
+   * @throws KvorumError invalid_config — the application does not start
+   */
   async prepare(): Promise<void> {
+    const {
+      cluster,
+      seed,
+      scenario: { application },
+    } = this.#options;
     const request = { name: PLAY_CLIENT, region: this.#primaryRegion() };
-    const hasFunctions = this.functions.records.length > 0;
-    this.#host.router.setDefault(
-      hasFunctions ? (await this.#openForFunctions(request)).route : { open: refuseHandle, ended: this.#closed.signal },
-    );
+    const hasRegion = this.functions.records.length > 0 || application !== undefined;
+    const route = hasRegion
+      ? (await this.#openForFunctions(request)).route
+      : { open: refuseHandle, ended: this.#closed.signal };
+    const task = { ended: this.#loadEnded.signal, fail: this.#playTask.fail, calls: this.#calls };
+    this.#host.attach({ cluster, seed, task });
+    HANDLE_ROUTER.setDefault(route);
+    if (application !== undefined) {
+      await this.#startCopies(application, task);
+    }
+  }
+
+  /** One after the other, the primary region's first, so that a seed repeats what they write. */
+  async #startCopies(application: () => Promise<unknown>, task: Task): Promise<void> {
+    const { cluster } = this.#options;
+    const { clock, topology } = cluster;
+    const channels = new BroadcastChannels(cluster, this.#host, task.ended);
+    const others = [...topology.regions, ...this.functions.records].map(({ region }) => region);
+    prepareProcess();
+    for (const region of new Set([topology.primaryRegion, ...others])) {
+      if (!task.ended.aborted) {
+        const { route } = await this.#openForFunctions({ name: "application", region });
+        const copy = new ApplicationCopy({ region, clock, host: this.#host, route, channels, task });
+        this.#copies.set(region, copy);
+        await copy.start(application);
+      }
+    }
+  }
+
+  #startCronJobs(): void {
+    const { clock } = this.#options.cluster;
+    const ended = this.#loadEnded.signal;
+    this.#host.cronJobs.start({
+      ended,
+      wallNowMs: () => this.#host.clock?.wallNowMs() ?? clock.wallMs(),
+      sleep: (durationMs) => this.#host.serve(() => clock.sleepUntil(clock.nowMs() + durationMs, ended)),
+      primaryRegion: () => this.#primaryRegion(),
+      onFailure: (name, thrown) => {
+        const exception = describeException(thrown);
+        if (exception.isAssertion) {
+          this.#failPlay(thrown);
+        } else if (!this.#cronFailures.has(name)) {
+          this.#cronFailures.set(name, `The cron job ${JSON.stringify(name)} failed: ${exceptionText(exception)}`);
+        }
+      },
+    });
   }
 
   /**
@@ -121,6 +202,7 @@ export class ScriptRun {
       this.#playEnded.abort();
       this.#loadEnded.abort();
     });
+    this.#startCronJobs();
     if (this.functions.records.length > 0) {
       // It never rejects, and ends with the load.
       void this.functions.endAllAt(recorder.originAtMs + endAtMs + FUNCTION_GRACE_MS, this.#loadEnded.signal);
@@ -129,13 +211,16 @@ export class ScriptRun {
       return;
     }
     const [host, task] = [this.#host, this.#playTask];
+    const copy = this.#copies.get(cluster.topology.primaryRegion);
     const stage = createStage({
+      app: copy?.exports,
       ...{ cluster, seed, signal, endAtMs, recorder, timeline, host, task, notes: this.notes },
       openClient: (region, bookmark) => this.#openForPlay({ name: PLAY_CLIENT, region, bookmark }, { isProbe: false }),
       openProbeClient: (region) => this.#openForPlay({ name: PLAY_CLIENT, region }, { isProbe: true }),
     });
     const stopped = new Promise((resolve) => signal.addEventListener("abort", resolve));
-    await Promise.race([stopped, host.run(task, async () => await play(stage))]);
+    await host.waits?.resume();
+    await Promise.race([stopped, host.run(task, async () => await play(stage), copy)]);
   }
 
   /** Waits for the calls now in flight, and sends no further ones. */
@@ -146,12 +231,12 @@ export class ScriptRun {
   /** Detaches the handles of Deno.openKv(), and the router, which would retain the whole run. */
   close(): void {
     this.#closed.abort();
-    this.#host.router.setDefault(NO_ROUTE);
+    HANDLE_ROUTER.setDefault(NO_ROUTE);
   }
 
   #failPlay(thrown: unknown): void {
     if (!this.#playStopped.signal.aborted) {
-      const detail = exceptionText(this.#host.describe(thrown));
+      const detail = exceptionText(describeException(thrown));
       this.notes.checks.push({ name: "script: ran without an exception", ok: false, detail });
       this.#playStopped.abort();
     }
@@ -172,6 +257,7 @@ export class ScriptRun {
     });
     this.#playStopped.signal.throwIfAborted();
     this.#playClients.push(kv);
+    this.#playRegions.add(request.region);
     return kv;
   }
 
@@ -180,7 +266,7 @@ export class ScriptRun {
     const wrap = this.#recording({ region: request.region, needsPlaces: true, owner }, this.#pending.functions);
     const kv = await this.#options.open(request, { wrap });
     assert(kv instanceof Kv, "a cluster's client is a Kv");
-    return { kv, route: { open: (database) => kv.onDatabase(database), ended: this.#closed.signal } };
+    return { kv, route: { open: (database) => kv.onDatabase(database), ended: this.#closed.signal, isFinal: true } };
   }
 
   #recording(client: Omit<ScriptClient, "clientId">, pending: PendingOperations): NonNullable<OpenOptions["wrap"]> {

@@ -4,17 +4,22 @@ import { createPrng, type ErrorCode, escapeControls, KvorumError, type Prng, typ
 import type { Cluster, ClusterKv, ClusterNodeStatus, FaultAction, FaultEffect } from "@kvorum/cluster";
 import type { Check } from "@kvorum/report";
 import { resolveClientRegion, type Topology } from "@kvorum/wan";
+import { scriptContext } from "../host/context.ts";
+import { describeException } from "../host/describe-exception.ts";
+import type { ScriptHost } from "../host/script-host.ts";
+import { exceptionText, type Task } from "../host/task.ts";
 import { OPERATION_KINDS, type OperationKind } from "../recording/operation-kind.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { Timeline } from "../timeline/timeline.ts";
 import { Measurement } from "./measurement.ts";
 import { createStageProbe, type StageProbe } from "./stage-probe.ts";
-import { exceptionText, type ScriptHost, type Task } from "./task.ts";
 
 /** Passed to a scenario's `play` function. Times are ms since the start of the load. */
-export interface Stage {
+export interface Stage<App = unknown> {
+  /** The copy of the scenario's `application` in the topology's primary region. */
+  readonly app: App;
   readonly topology: Topology;
-  /** A seeded random stream. Use no other randomness, so that a run on virtual time is reproducible. */
+  /** A random stream that the seed decides, also on a real cluster. */
   readonly random: Prng;
   /** Aborted when the run stops early, or the script has failed. Its clients are then closed. */
   readonly signal: AbortSignal;
@@ -62,6 +67,7 @@ export interface StageNotes {
 }
 
 export interface StageParts {
+  readonly app: unknown;
   readonly cluster: Cluster;
   readonly seed: number;
   readonly signal: AbortSignal;
@@ -79,13 +85,18 @@ export interface StageParts {
 const LABEL_CHECK = "script: measure() names what it measures";
 
 export function createStage(parts: StageParts): Stage {
-  const { cluster, signal, notes, recorder, timeline } = parts;
+  const { cluster, signal, notes, recorder, timeline, host } = parts;
   const { originAtMs } = recorder;
   const statuses = async (): Promise<readonly ClusterNodeStatus[]> => {
     const answers = await Promise.allSettled(cluster.nodes.map((node) => node.status()));
     return answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
   };
+  const serve = <T>(work: () => Promise<T>): Promise<T> => {
+    host.waits?.check(scriptContext.getStore()?.task);
+    return host.serve(work);
+  };
   return {
+    app: parts.app,
     topology: cluster.topology,
     random: createPrng(parts.seed, "play"),
     signal,
@@ -93,17 +104,18 @@ export function createStage(parts: StageParts): Stage {
     nowMs: () => cluster.clock.nowMs() - originAtMs,
     until: async (atMs) => {
       signal.throwIfAborted();
-      await cluster.clock.sleepUntil(originAtMs + atMs, signal);
-      parts.host.wake();
+      await serve(() => cluster.clock.sleepUntil(originAtMs + atMs, signal));
     },
-    openClient: async (name, bookmark) => await parts.openClient(resolveClientRegion(cluster.topology, name), bookmark),
+    openClient: (name, bookmark) =>
+      serve(() => parts.openClient(resolveClientRegion(cluster.topology, name), bookmark)),
     openProbe: async (name) => {
       const region = resolveClientRegion(cluster.topology, name);
-      const client = await parts.openProbeClient(region);
-      return createStageProbe({ client, region, clock: cluster.clock, recorder, signal, statuses });
+      const client = await serve(() => parts.openProbeClient(region));
+      const probe = createStageProbe({ client, region, clock: cluster.clock, recorder, signal, statuses });
+      return { timeToVisible: (key, versionstamp) => serve(() => probe.timeToVisible(key, versionstamp)) };
     },
-    statuses,
-    inflict: (action) => timeline.inflict(action),
+    statuses: () => serve(statuses),
+    inflict: (action) => serve(() => timeline.inflict(action)),
     measure: async (name, kind, work) =>
       await measure(parts, { region: resolveClientRegion(cluster.topology, name), kind }, work),
     count: (name, by) => {
@@ -124,14 +136,16 @@ async function measure<T>(
   if (!OPERATION_KINDS.includes(kind)) {
     throw new TypeError(`measure() has no kind ${JSON.stringify(kind)}; there are ${OPERATION_KINDS.join(", ")}`);
   }
-  const task = host.currentTask() ?? playTask;
+  const task = scriptContext.getStore()?.task ?? playTask;
+  host.waits?.check(task);
   // A measurement within another counts by itself.
   const outer = task.calls instanceof Measurement ? playTask.calls : task.calls;
   const measurement = new Measurement({ region, kind, intendedAtMs: clock.nowMs() }, outer);
+  const own: Task = { ...task, calls: measurement, discard: () => measurement.cancel() };
   let result: T | null = null;
   let code: ErrorCode | null = null;
   try {
-    const pending = host.run({ ...task, calls: measurement }, work);
+    const pending = host.run(own, work);
     if (typeof pending?.then !== "function") {
       throw new TypeError("the function of measure() returned no promise, so it would measure 0 ms; add `return`");
     }
@@ -143,9 +157,10 @@ async function measure<T>(
     }
     code = thrown.code;
   }
+  host.waits?.check(own);
   const text = measurement.end(clock.nowMs(), code);
   if (text !== null) {
-    const detail = exceptionText({ place: host.describe(new Error(text)).place, text });
+    const detail = exceptionText({ place: describeException(new Error(text)).place, text });
     if (!notes.checks.some((check) => check.detail === detail)) {
       notes.checks.push({ name: LABEL_CHECK, ok: false, detail });
     }

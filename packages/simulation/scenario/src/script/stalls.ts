@@ -3,9 +3,9 @@
 // the play's usual pace. They never enter a metric: they only tell which verdicts cannot be trusted.
 import { countBefore, type Region } from "@kvorum/base";
 import { medianOf } from "@kvorum/measurements";
+import type { Call } from "../host/task.ts";
 import { STALL } from "../limits.ts";
 import type { OperationKind } from "../recording/operation-kind.ts";
-import type { Call } from "./task.ts";
 
 /** The operations of one kind that a play omitted during one stall: one after each `everyMs`. Times are on the run's clock. */
 export interface Omission {

@@ -47,7 +47,7 @@ export interface FunctionPort {
 
 export interface FunctionClient {
   /** Never rejects: a failure is recorded. */
-  run(intendedAtMs: number, work: (kv: ClusterKv) => unknown): Promise<void>;
+  run(intendedAtMs: number, work: (kv: ClusterKv, app: unknown) => unknown): Promise<void>;
   /** Records an operation that was not started. */
   refuse(intendedAtMs: number): void;
 }

@@ -1,4 +1,4 @@
-// Which runtime a races file needs, and the command that starts it.
+// Which runtime a races file or a script needs, and the command that starts it.
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";

@@ -3,6 +3,7 @@
 // Each node has its own process group, so Ctrl-C reaches only the command, which controls the shutdown order. A node
 // writes only to files, so it can outlive the command. A foreground cluster does not: its channel closes however the
 // command exits, and the nodes then stop.
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync, readFileSync } from "node:fs";
@@ -11,6 +12,7 @@ import { fileURLToPath } from "node:url";
 import { isErrorCode, KvorumError } from "@kvorum/base";
 import { CONTROL_DIRECTORY_VARIABLE, clearControlFiles, hasProcessTable } from "@kvorum/runtime/platform";
 import type { ClusterRecord, DatacenterRecord } from "../cluster-record.ts";
+import { NODE_PARENT } from "../node-parent.ts";
 import { faultsFileOf, migrateSavedFaults } from "../saved-faults.ts";
 import { waitUntilServing } from "../serving.ts";
 import { writePid } from "./cluster-processes.ts";
@@ -48,13 +50,17 @@ export async function startNode(
   // stays valid if the project is renamed while the node runs.
   const data = relative(paths.directory, paths.data);
   const files = ["--data-directory", data, "--log-file", paths.log, "--faults-file", faultsFileOf(record)];
-  const child = spawn(process.execPath, [NODE_PROGRAM, "--config", paths.config, "--cluster", record.id, ...files], {
-    cwd: paths.directory,
-    detached: true,
-    windowsHide: true,
-    env: usesControlFiles ? { ...environment, [CONTROL_DIRECTORY_VARIABLE]: paths.control } : environment,
-    stdio: ["ignore", stderr, stderr, ...(record.launcherPid === process.pid ? (["ipc"] as const) : [])],
-  });
+  const child = spawn(
+    NODE_PARENT?.execPath ?? process.execPath,
+    [NODE_PROGRAM, "--config", paths.config, "--cluster", record.id, ...files],
+    {
+      cwd: paths.directory,
+      detached: true,
+      windowsHide: true,
+      env: usesControlFiles ? { ...environment, [CONTROL_DIRECTORY_VARIABLE]: paths.control } : environment,
+      stdio: ["ignore", stderr, stderr, ...(record.launcherPid === process.pid ? (["ipc"] as const) : [])],
+    },
+  );
   closeSync(stderr);
   const ended = new AbortController();
   child.once("exit", () => ended.abort());

@@ -11,15 +11,17 @@ import { type FunctionClient, WorkloadDriver } from "../workload-driver.ts";
 import type { WorkloadKind } from "../workload-kind.ts";
 
 /** The operation of a workload of kind `function`. It has ended when its promise has settled. */
-export type WorkloadFunction = (kv: ClusterKv, operation: WorkloadOperation) => Promise<unknown>;
+export type WorkloadFunction<App = unknown> = (kv: ClusterKv, operation: WorkloadOperation<App>) => Promise<unknown>;
 
 /** The context of one run of a workload's function. */
-export interface WorkloadOperation {
+export interface WorkloadOperation<App = unknown> {
+  /** The region's copy of the scenario's `application`. */
+  readonly app: App;
   /** The workload's `clientRegion`. */
   readonly region: string;
   /** Counts the operations of this workload from 0, including those of the warm-up. */
   readonly number: number;
-  /** The workload's seeded random stream. Use no other randomness, so that a run on virtual time is reproducible. */
+  /** The workload's random stream, which the seed decides, also on a real cluster. */
   readonly random: Prng;
 }
 
@@ -74,7 +76,7 @@ class FunctionDriver extends WorkloadDriver<FunctionOperation, FunctionWorkload>
   async execute({ clientNumber, number }: FunctionOperation, intendedAtMs: number): Promise<void> {
     const { run } = this.workload;
     const operation = { region: this.region, number, random: this.#random };
-    await this.#clientAt(clientNumber).run(intendedAtMs, (kv) => run(kv, operation));
+    await this.#clientAt(clientNumber).run(intendedAtMs, (kv, app) => run(kv, { ...operation, app }));
   }
 
   override refuse({ clientNumber }: FunctionOperation, intendedAtMs: number): void {

@@ -1,14 +1,19 @@
 // The backend of a handle that follows a HandleRouter. Its listeners and watches move on to the next route when one ends.
+import { failedOutcome } from "@kvorum/kv";
+import { realTime } from "@kvorum/runtime";
 import {
   BadResource,
-  type Kv,
+  Kv,
+  type KvCall,
   type KvEntryMaybe,
   type KvKey,
   KvorumError,
+  type KvParts,
   type KvReadOptions,
   type KvWatchOptions,
+  type Submitter,
 } from "@kvorum/sdk";
-import type { KvBackend } from "./kv.ts";
+import type { KvBackend } from "../kv.ts";
 import type { HandleRouter, Route } from "./router.ts";
 
 type Entries = readonly KvEntryMaybe<unknown>[];
@@ -39,6 +44,11 @@ export class RoutedBackend implements KvBackend {
     if (this.#isClosed) {
       throw new Error("Queue already closed");
     }
+    const released = this.#router.current?.listenerReleased?.();
+    await (released === undefined ? this.#listen(handler) : Promise.race([this.#listen(handler), released]));
+  }
+
+  async #listen(handler: (message: unknown) => Promise<void> | void): Promise<void> {
     const { generation } = this.#router;
     while (!this.#isClosed && generation === this.#router.generation) {
       await (this.#router.current === undefined ? this.#nextChange() : this.#target().listenQueue(handler));
@@ -78,6 +88,60 @@ export class RoutedBackend implements KvBackend {
       closersOf(route).delete(kv);
       kv.closeGracefully();
     }
+  }
+
+  /** The same routing below the SDK's whole API, for a Kv that may be of another copy of kvorum. */
+  toParts(): Omit<KvParts, "consistency" | "timeoutMs"> {
+    const { generation } = this.#router;
+    const current = (): KvParts => Kv.partsOf(this.#target());
+    const send: Submitter["submit"] = (operation, signal, call) => {
+      const { submitter, observer } = current();
+      return (
+        observer?.roundTrip(operation, call as KvCall, (next) => submitter.submit(next, signal, call)) ??
+        submitter.submit(operation, signal, call)
+      );
+    };
+    const poll: Submitter["submit"] = async (operation, signal, call) => {
+      while (!this.#isClosed && !signal?.aborted) {
+        const route = generation === this.#router.generation ? this.#router.current : undefined;
+        const outcome = route && (await send(operation, signal, call));
+        if (outcome !== undefined && (signal?.aborted || outcome.kind !== "failed" || outcome.code !== "closed")) {
+          return outcome;
+        }
+        if (route === undefined || route === this.#router.current) {
+          await this.#nextChange();
+        }
+      }
+      return failedOutcome("closed", "the handle is closed");
+    };
+    const find = (): Submitter | undefined =>
+      this.#router.current && !this.#isClosed ? current().submitter : undefined;
+    return {
+      database: this.#database,
+      submitter: {
+        get clientId() {
+          return current().submitter.clientId;
+        },
+        get connectedDatacenter() {
+          return current().submitter.connectedDatacenter;
+        },
+        // Only the long polls of watches and listeners have a signal.
+        submit: (operation, signal, call) => (signal === undefined ? send : poll)(operation, signal, call),
+        // The clock of a route may stop when the route ends.
+        pause: (durationMs, signal) =>
+          Promise.race([this.#nextChange(), find()?.pause?.(durationMs, signal) ?? this.#nextChange()]),
+        wallNowMs: () => find()?.wallNowMs?.() ?? realTime.wallNowMs(),
+        close: () => this.closeGracefully(),
+      },
+      observer: {
+        needsFrames: true,
+        roundTrip: (operation, _, next) => next(operation),
+        message: (call, handle) => {
+          const { observer } = current();
+          return observer?.message === undefined ? handle() : observer.message(call, handle);
+        },
+      },
+    };
   }
 
   async #nextChange(): Promise<undefined> {

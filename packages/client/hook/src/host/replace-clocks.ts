@@ -53,6 +53,8 @@ export function replaceClocks(findClock: () => ApplicationClock | undefined, end
     },
     ended,
   );
+  // Libraries recognize a date by `value.constructor === Date`.
+  replaceProperties(Date.prototype, { constructor: Date }, ended);
   replaceProperties(performance, { now: () => findClock()?.nowMs() ?? realNow() }, ended);
   replaceProperties(AbortSignal, { timeout }, ended);
 }

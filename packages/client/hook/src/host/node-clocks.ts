@@ -2,6 +2,7 @@
 import { createRequire } from "node:module";
 import process from "node:process";
 import type { ApplicationClock } from "./replace-clocks.ts";
+import { interceptCalls } from "./replace-properties.ts";
 
 type FindClock = () => ApplicationClock | undefined;
 type Callback = (...values: unknown[]) => void;
@@ -38,15 +39,8 @@ export function replaceNodeClocks(findClock: FindClock): void {
     target: object | undefined,
     name: string,
     call: (clock: ApplicationClock, ...values: never[]) => unknown,
-  ): void => {
-    const apply = (real: Callback, self: unknown, values: never[]): unknown => {
-      const clock = findClock();
-      return (clock && call(clock, ...values)) ?? Reflect.apply(real, self, values);
-    };
-    if (target !== undefined && name in target) {
-      Reflect.set(target, name, new Proxy(Reflect.get(target, name), { apply }));
-    }
-  };
+  ): void =>
+    interceptCalls(findClock)(target, name, (clock, { values, real }) => call(clock, ...(values as never[])) ?? real());
   // Not imported: that would fix the modules' named exports under Deno.
   const load = process.getBuiltinModule ?? createRequire(process.execPath);
   const [timers, promises] = [load("node:timers"), load("node:timers/promises")];

@@ -1,7 +1,6 @@
 // A task is a script's code that runs for one purpose: its play, one operation of a function workload, or one measurement.
 // Whatever that code starts, also asynchronously, belongs to the task.
 import type { ErrorCode, Region } from "@kvorum/base";
-import type { HandleRouter } from "@kvorum/sim-cluster/routing";
 import type { OperationKind } from "../recording/operation-kind.ts";
 
 export interface Task {
@@ -10,7 +9,14 @@ export interface Task {
   /** Receives what the task throws outside its own promise, such as in a timer. */
   readonly fail: (thrown: unknown) => void;
   readonly calls: CallSink;
+  /** Keeps its latency out of the results, since it includes a real wait. @returns whether it was being measured */
+  readonly discard?: (wait: RealWait) => boolean;
+  /** It is the top of an application's modules, and what that starts. */
+  readonly isApplication?: boolean;
 }
+
+/** A wait for something that virtual time does not know, such as a socket. */
+export type RealWait = Pick<DescribedException, "place" | "text">;
 
 /** Decides how the calls of a task count. */
 export interface CallSink {
@@ -44,21 +50,6 @@ export interface DescribedException {
   /** The innermost `file:line` in the user's files, or else in a library. */
   readonly place: string | null;
   readonly isAssertion: boolean;
-}
-
-export interface ScriptHost {
-  /** Where the handles of Deno.openKv() send their calls. */
-  readonly router: HandleRouter;
-  currentTask(): Task | undefined;
-  run<T>(task: Task, work: () => T): T;
-  describe(thrown: unknown): DescribedException;
-  /**
-   * Records that the run is resuming the script's code, because a call has ended or an operation is due. Virtual timers record this
-   * themselves.
-   */
-  wake(): void;
-  /** Whether the calling code continues after a wait that virtual time does not know, such as for a file. Never in a live run. */
-  hasWaitedOutside(): boolean;
 }
 
 /** As a failed check shows it. */

@@ -8,6 +8,10 @@ export interface Route {
   open(database: string): Kv;
   /** Closes what was opened. */
   readonly ended: AbortSignal;
+  /** After its end, the code that used it does not continue on the default route. */
+  readonly isFinal?: boolean;
+  /** Resolves if listenQueue() is to return while its listener continues. */
+  readonly listenerReleased?: () => Promise<void>;
 }
 
 export class HandleRouter {
@@ -19,7 +23,8 @@ export class HandleRouter {
 
   /** The route of the calling async context, else the default. One that has ended does not count. */
   get current(): Route | undefined {
-    return [this.#scoped.getStore(), this.#default].find((route) => route?.ended.aborted === false);
+    const scoped = this.#scoped.getStore();
+    return [scoped, scoped?.isFinal ? undefined : this.#default].find((route) => route?.ended.aborted === false);
   }
 
   /** Resolves at the next setDefault(). */

@@ -1,0 +1,151 @@
+// Runs a command in the runtime of its script. As for a races file, the project's runtime comes first, and the other one is tried if
+// the script does not load.
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { constants, tmpdir } from "node:os";
+import { extname, join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { promisify } from "node:util";
+import { escapeControls, KvorumError } from "@kvorum/base";
+import { measureHrtimeOriginMs, NODE_PARENT, NODE_PARENT_VARIABLE, type NodeParent } from "@kvorum/cluster/node-parent";
+import { KVORUM_DIRECTORY } from "@kvorum/runtime/files";
+import { DENO_MAIN, findScenario, LIBRARY_DIRECTORY, MODULE_SUFFIXES } from "@kvorum/scenario/find";
+import type { RuntimeCommand } from "@kvorum/supervisor/runtimes";
+import type { CliContext, ExitCode } from "../frame/cli-context.ts";
+import { SIGNALS } from "../frame/interruption.ts";
+import { reportError } from "../frame/run-command.ts";
+
+type Run = (context: CliContext) => Promise<void>;
+
+/** `ended`: the command has reported its own result. */
+type Attempt =
+  | { readonly kind: "ended" }
+  | { readonly kind: "not_loaded"; readonly message: string; readonly details: KvorumError["details"] }
+  | { readonly kind: "unavailable"; readonly message: string };
+
+/** The first whose module hooks apply to nested imports. */
+const DENO_VERSION_MIN = "2.9";
+const PROGRAM = join(
+  KVORUM_DIRECTORY,
+  "packages",
+  import.meta.url.endsWith(".ts") ? "cli/bin/kvorum.mjs" : "kvorum/dist/kvorum.js",
+);
+
+/** @param names the command's scenarios. @param run runs the command in this process */
+export async function runInScriptRuntime(context: CliContext, names: readonly string[], run: Run): Promise<void> {
+  if (NODE_PARENT !== null) {
+    // The command may end the process itself, as after a second Ctrl-C.
+    writeFileSync(NODE_PARENT.resultFile, JSON.stringify({ kind: "ended" } satisfies Attempt));
+    return writeFileSync(NODE_PARENT.resultFile, JSON.stringify(await runHere(context, run)));
+  }
+  const { argv, directory, stderr, errorPaint } = context;
+  const scripts = names
+    .map((name) => findScenario(directory, name))
+    .filter(
+      (file) => MODULE_SUFFIXES.includes(extname(file)) && existsSync(file) && !file.startsWith(LIBRARY_DIRECTORY),
+    );
+  if (scripts[0] === undefined || argv === undefined || "deno" in process.versions) {
+    return await run(context);
+  }
+  const { chooseRuntimes, commandsOf } = await import("@kvorum/supervisor/runtimes");
+  const failures: (Exclude<Attempt, { kind: "ended" }> & { readonly runtime: string })[] = [];
+  for (const runtime of chooseRuntimes(scripts[0])) {
+    const attempt =
+      runtime === "node"
+        ? await runHere(context, run)
+        : await runInDeno(
+            context,
+            scripts.flatMap((file) => commandsOf("deno", file)),
+            argv,
+          );
+    if (attempt.kind === "ended") {
+      if (runtime === "node" && failures[0] !== undefined) {
+        stderr.write(
+          `${errorPaint.warning(`the script ran on Node, where Deno has only the KV API; Deno: ${failures[0].message}`)}\n`,
+        );
+      }
+      return;
+    }
+    failures.push({ ...attempt, runtime: runtime === "node" ? "Node" : "Deno" });
+  }
+  const own = failures.find((failure) => failure.kind === "not_loaded");
+  const other = failures.find(({ message }) => message !== own?.message);
+  const remedy =
+    other?.kind === "unavailable"
+      ? `correct the script; if its code is written for Deno: ${other.message}`
+      : `correct the script or the application${other === undefined ? "" : `; ${other.runtime} did not load it either: ${escapeControls(other.message)}`}`;
+  const error = new KvorumError("invalid_config", own?.message ?? "", { remedy, details: own?.details ?? {} });
+  reportError(context, { json: argv.includes("--json"), error });
+}
+
+async function runHere(context: CliContext, run: Run): Promise<Attempt> {
+  let attempt: Attempt = { kind: "ended" };
+  await run({
+    ...context,
+    onLoadFailure: ({ message, details }) => {
+      attempt = { kind: "not_loaded", message, details };
+    },
+  });
+  return attempt;
+}
+
+/** @param commands one for each script */
+async function runInDeno(
+  context: CliContext,
+  commands: readonly RuntimeCommand[],
+  argv: readonly string[],
+): Promise<Attempt> {
+  const [command] = commands;
+  if (command === undefined || commands.some(({ args }) => args.join() !== command.args.join())) {
+    return { kind: "unavailable", message: "the scripts have different configurations; use one command per project" };
+  }
+  const [version, execPath] = await probeDeno(command.executable);
+  if (
+    version === undefined ||
+    execPath === undefined ||
+    version.localeCompare(DENO_VERSION_MIN, "en", { numeric: true }) < 0
+  ) {
+    const found = version ?? "none in the project or on the PATH";
+    return { kind: "unavailable", message: `install Deno ${DENO_VERSION_MIN} or newer (found ${found})` };
+  }
+  const temporaryDirectory = mkdtempSync(join(tmpdir(), "kvorum-script-"));
+  const parent: NodeParent = {
+    execPath: process.execPath,
+    variables: Object.keys(process.env),
+    monotonicOriginMs: measureHrtimeOriginMs(),
+    resultFile: join(temporaryDirectory, "attempt.json"),
+  };
+  const child = spawn(execPath, [...command.args, DENO_MAIN.href, pathToFileURL(PROGRAM).href, ...argv], {
+    stdio: "inherit",
+    env: { ...process.env, DENO_NO_UPDATE_CHECK: "1", [NODE_PARENT_VARIABLE]: JSON.stringify(parent) },
+  });
+  // On Windows the child gets Ctrl-C from the console, and kill() would end it at once.
+  const forward = (signal: NodeJS.Signals): boolean => process.platform !== "win32" && child.kill(signal);
+  for (const signal of SIGNALS) {
+    process.on(signal, forward);
+  }
+  try {
+    const [code, signal]: readonly (number | NodeJS.Signals | null)[] = await once(child, "exit");
+    context.setExitCode((typeof signal === "string" ? 128 + constants.signals[signal] : code) as ExitCode);
+    if (existsSync(parent.resultFile)) {
+      return JSON.parse(readFileSync(parent.resultFile, "utf8"));
+    }
+    return signal === null
+      ? { kind: "unavailable", message: "it did not start with the project's configuration, and printed why" }
+      : { kind: "ended" };
+  } finally {
+    for (const signal of SIGNALS) {
+      process.off(signal, forward);
+    }
+    rmSync(temporaryDirectory, { recursive: true, force: true });
+  }
+}
+
+/** Its version and its binary; empty if it does not start. The command may be npm's launcher, which passes no signal on. */
+async function probeDeno(executable: string): Promise<readonly string[]> {
+  const args = ["eval", "--no-config", "console.log(JSON.stringify([Deno.version.deno, Deno.execPath()]))"];
+  return await promisify(execFile)(executable, args, { env: { ...process.env, DENO_NO_PACKAGE_JSON: "1" } })
+    .then(({ stdout }) => JSON.parse(stdout))
+    .catch(() => []);
+}

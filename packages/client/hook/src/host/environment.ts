@@ -1,0 +1,75 @@
+// Gives an application the clock and the random values of the tool that runs it. Other code, such as a test runner's, keeps the real ones.
+import nodeCrypto, { randomUUID } from "node:crypto";
+import { syncBuiltinESMExports } from "node:module";
+import type { Prng } from "@kvorum/base";
+import { type ApplicationClock, replaceClocks } from "./replace-clocks.ts";
+import { interceptCalls } from "./replace-properties.ts";
+
+export interface ApplicationRandom {
+  /** For Math.random(). */
+  float(): number;
+  /** For the functions of `crypto`. */
+  streamFor(purpose: "uuid" | "bytes"): Prng;
+}
+
+/** Each function is about the calling code, and returns undefined if that keeps what it had before. */
+interface Environment {
+  readonly findClock: () => ApplicationClock | undefined;
+  readonly findRandom?: () => ApplicationRandom | undefined;
+  /** The result starts a call of crypto.subtle, and keeps virtual time from advancing until it ends. */
+  readonly findCompute: () => ((start: () => Promise<unknown>) => Promise<unknown>) | undefined;
+}
+
+/** For each replacement of randomUUID, the function that finds its random values. */
+const finders = new WeakMap<object, unknown>();
+
+/** @param ended restores the globals */
+export function hostEnvironment({ findClock, findRandom, findCompute }: Environment, ended: AbortSignal): void {
+  replaceClocks(findClock, ended);
+  if (findRandom !== undefined) {
+    replaceRandom(findRandom, ended);
+  }
+  const intercept = interceptCalls(findCompute, ended);
+  // jsdom has no crypto.subtle.
+  for (const name of crypto.subtle ? Object.getOwnPropertyNames(Object.getPrototypeOf(crypto.subtle)) : []) {
+    if (name !== "constructor") {
+      intercept(crypto.subtle, name, (compute, { real }) => compute(async () => await real()));
+    }
+  }
+}
+
+/** randomFillSync stays real, since the SDK takes its client ids from it. */
+function replaceRandom(findRandom: () => ApplicationRandom | undefined, ended: AbortSignal): void {
+  const intercept = interceptCalls(findRandom, ended);
+  intercept(Math, "random", (random) => random.float());
+  for (const target of [crypto, nodeCrypto]) {
+    intercept(target, "randomUUID", (random) => uuidFrom(random.streamFor("uuid")));
+  }
+  // The real functions validate the arguments and allocate the result.
+  intercept(crypto, "getRandomValues", (random, { real }) => overwrite(real(), random.streamFor("bytes")));
+  intercept(nodeCrypto, "randomBytes", (random, { real }) => overwrite(real(), random.streamFor("bytes")));
+  intercept(nodeCrypto, "randomInt", (random, { real, values: [first, second] }) => {
+    const [min, max] = typeof second === "number" ? [Number(first), second] : [0, Number(first)];
+    return real() === undefined ? undefined : random.streamFor("bytes").integer(min, max - 1);
+  });
+  // Updating the named exports of all built-in modules costs as much as a short search. They keep the replacements of the first
+  // search, which work for later ones too and call the real functions in between.
+  finders.set(nodeCrypto.randomUUID, findRandom);
+  if (finders.get(randomUUID) !== findRandom) {
+    syncBuiltinESMExports();
+  }
+}
+
+function overwrite(view: unknown, prng: Prng): unknown {
+  if (ArrayBuffer.isView(view)) {
+    const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
+    bytes.set(bytes.map(() => Math.floor(prng.float() * 256)));
+  }
+  return view;
+}
+
+function uuidFrom(prng: Prng): string {
+  return "xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx".replace(/[xy]/g, (digit) =>
+    Math.floor(digit === "x" ? prng.float() * 16 : 8 + prng.float() * 4).toString(16),
+  );
+}

@@ -1,0 +1,10 @@
+// The host of an application's code, which every tool uses: its stores, clocks, random values and real work.
+export { ApplicationTimers, type Timer } from "./application-timers.ts";
+export { type ApplicationRandom, hostEnvironment } from "./environment.ts";
+export { replaceNodeClocks } from "./node-clocks.ts";
+export { interceptRealWork, type RealWork, type RealWorkTracker } from "./real-work.ts";
+export type { ApplicationClock } from "./replace-clocks.ts";
+export { interceptCalls, replaceProperties } from "./replace-properties.ts";
+export { HANDLE_ROUTER, installRoutedOpenKv, interceptOpenKv, ROUTED_STORES } from "./routed-stores.ts";
+export type { Route } from "./router.ts";
+export { hostStores } from "./stores.ts";

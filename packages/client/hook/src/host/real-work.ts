@@ -1,0 +1,193 @@
+// Tells a tool about the asynchronous work that an application starts in the real world, which virtual time would otherwise overtake.
+import process from "node:process";
+import { promisify } from "node:util";
+import type { Transform } from "node:stream";
+import { type Intercept, type InterceptedCall, interceptCalls, replaceProperties } from "./replace-properties.ts";
+
+export interface RealWork {
+  /** The function that started it. */
+  readonly name: string;
+  /** It waits for another program, whose time a user would notice. Otherwise it computes or uses a local file. */
+  readonly isRemote: boolean;
+}
+
+export interface RealWorkTracker {
+  /** Runs `work` with the real clock, and without tracking what the runtime calls in turn. */
+  outside<T>(work: () => T): T;
+  /** @returns a promise with the result of `result` */
+  track<T>(work: RealWork, result: Promise<T>): Promise<T>;
+  /** The caller has started work whose end is unknown, such as a message to a socket. */
+  noteUntracked(name: string): void;
+}
+
+type Track = Intercept<RealWorkTracker>;
+
+/** These call back more than once or never, or take their function for another purpose. File streams call `read` and `write`. */
+const NOT_A_REQUEST = /^[A-Z_]|Sync$|watch|Stream$|^constructor$/;
+const CRYPTO_FUNCTIONS =
+  /^(?:argon2|checkPrime|(?:de|en)capsulate|diffieHellman|generate.*|hkdf|pbkdf2|random(?:Bytes|Fill|Int)|scrypt|sign|verify)$/;
+const ZLIB_FUNCTIONS = /^(?:(?:de|in)flate|gzip|g?unzip|brotli|zstd)/;
+
+export function interceptRealWork(findTracker: () => RealWorkTracker | undefined): void {
+  const intercept = interceptCalls(findTracker);
+  const load = process.getBuiltinModule;
+  const deno = "deno" in process.versions ? Reflect.get(globalThis, "Deno") : undefined;
+  const local = (target: object | undefined, isIncluded = (_: string): boolean => true): void => {
+    for (const name of requestsOf(target).filter(isIncluded)) {
+      const track = (tracker: RealWorkTracker, call: InterceptedCall): unknown =>
+        trackCall(tracker, { name, isRemote: false }, call);
+      const original = Object(target)[name];
+      // util.promisify would call the function's own promise form, which cannot be replaced in place.
+      if (promisify.custom in original) {
+        const forms = { promised: original[promisify.custom] };
+        intercept(forms, "promised", track);
+        replaceProperties(Object(target), {
+          [name]: Object.assign(original.bind(target), { [promisify.custom]: forms.promised }),
+        });
+      }
+      intercept(target, name, track);
+    }
+  };
+  local(load("node:crypto"), (name) => CRYPTO_FUNCTIONS.test(name));
+  local(load("node:zlib"), (name) => ZLIB_FUNCTIONS.test(name));
+  local(Reflect.get(globalThis, "WebAssembly"), (name) => /^(?:compile|instantiate)/.test(name));
+  local(Blob.prototype);
+  local(load("node:fs"));
+  local(load("node:fs/promises"));
+  for (const target of deno === undefined ? [] : [deno, deno.FsFile.prototype]) {
+    local(target, (name) => `${name}Sync` in target);
+  }
+  // The class of file handles is not exported.
+  intercept(load("node:fs/promises"), "open", async (tracker, { real }) => {
+    const handle = Object(await real());
+    for (const name of new Set([...requestsOf(Object.getPrototypeOf(handle)), "close"])) {
+      intercept(handle, name, (_, call) => trackCall(tracker, { name, isRemote: false }, call));
+    }
+    return handle;
+  });
+  interceptStreams(intercept);
+  interceptFetch(intercept);
+  interceptMessages(intercept, deno);
+}
+
+function requestsOf(target: object | undefined): readonly string[] {
+  return Object.entries(Object.getOwnPropertyDescriptors(target ?? {})).flatMap(([name, { value, configurable }]) =>
+    typeof value === "function" && configurable && !NOT_A_REQUEST.test(name) ? [name] : [],
+  );
+}
+
+/** Of a function that takes a callback, or returns a promise or an asynchronous iterable. Any other result is passed on. */
+function trackCall(tracker: RealWorkTracker, work: RealWork, { values, real }: InterceptedCall): unknown {
+  const callback = values.at(-1);
+  if (typeof callback === "function") {
+    const { promise, resolve } = Promise.withResolvers<unknown[]>();
+    const result = tracker.outside(() => real([...values.slice(0, -1), (...results: unknown[]) => resolve(results)]));
+    void tracker.track(work, promise).then((results) => callback(...results));
+    return result;
+  }
+  // The synchronous forms of these take the tool's random values.
+  const result = work.name.startsWith("random") ? real() : tracker.outside(real);
+  if (result instanceof Promise) {
+    return tracker.track(work, result);
+  }
+  if (!(Symbol.asyncIterator in Object(result)) || !/^(?:stream|readDir|glob)$/.test(work.name)) {
+    return result;
+  }
+  const items = trackItems(tracker, work, result as AsyncIterable<unknown>);
+  return result instanceof ReadableStream ? byteStreamOf(items) : items;
+}
+
+async function* trackItems(tracker: RealWorkTracker, work: RealWork, items: AsyncIterable<unknown>): AsyncGenerator {
+  yield* await tracker.track(
+    work,
+    tracker.outside(() => Array.fromAsync(items)),
+  );
+}
+
+function byteStreamOf(chunks: AsyncGenerator): ReadableStream {
+  return new ReadableStream({
+    type: "bytes",
+    async start(controller) {
+      for await (const chunk of chunks) {
+        // A byte stream takes over the buffer of a chunk, and refuses an empty one.
+        const copy = new Uint8Array(chunk as Uint8Array);
+        if (copy.length > 0) {
+          controller.enqueue(copy);
+        }
+      }
+      controller.close();
+      controller.byobRequest?.respond(0);
+    },
+  });
+}
+
+/** The streams of node:zlib, which are also behind Node's CompressionStream, compute one chunk at a time in the thread pool. */
+function interceptStreams(intercept: Track): void {
+  let base: object | null = process.getBuiltinModule("node:zlib").Gzip.prototype;
+  while (base !== null && !Object.hasOwn(base, "_transform")) {
+    base = Object.getPrototypeOf(base);
+  }
+  intercept(base ?? undefined, "_transform", (tracker, { self, values: [chunk, encoding, callback], real }) => {
+    const stream = self as Transform;
+    const { promise, resolve } = Promise.withResolvers<() => void>();
+    // The output is held back until the chunk is done: its reader may wait for virtual time, which stands still until then.
+    const outputs: unknown[] = [];
+    stream.push = (output) => outputs.push(output) > 0;
+    stream.destroy = (error) => {
+      resolve(() => stream.destroy(error));
+      return stream;
+    };
+    tracker.outside(() => real([chunk, encoding, () => resolve(callback as () => void)]));
+    void tracker.track({ name: "a zlib stream", isRemote: false }, promise).then((finish) => {
+      Reflect.deleteProperty(stream, "push");
+      Reflect.deleteProperty(stream, "destroy");
+      for (const output of outputs) {
+        stream.push(output);
+      }
+      finish();
+    });
+  });
+}
+
+/** The work includes the body, so that the application reads it from memory. */
+function interceptFetch(intercept: Track): void {
+  intercept(globalThis, "fetch", (tracker, { values: [target], real }) => {
+    const isRemote = /^https?:/i.test(target instanceof Request ? target.url : String(target));
+    const receive = async (): Promise<Response> => {
+      const response = (await real()) as Response;
+      // The application gets the error when it reads the body.
+      await Promise.allSettled([response.clone().arrayBuffer()]);
+      return response;
+    };
+    return tracker.track({ name: "fetch", isRemote }, tracker.outside(receive));
+  });
+}
+
+function interceptMessages(intercept: Track, deno: Record<string, { prototype: object }> | undefined): void {
+  const load = process.getBuiltinModule;
+  const prototypeOf = (name: string): object | undefined => Reflect.get(globalThis, name)?.prototype;
+  const senders: readonly (readonly [string, object | undefined, ...string[]])[] = [
+    ["a socket", load("node:net").Socket.prototype, "connect", "write"],
+    ["a socket", load("node:dgram").Socket.prototype, "send"],
+    ["a socket", deno, "connect", "connectTls"],
+    ["a WebSocket", prototypeOf("WebSocket"), "send"],
+    ["an HTTP request", load("node:http").ClientRequest.prototype, "end"],
+    ["a name lookup", load("node:dns"), "lookup", "resolve"],
+    ["a name lookup", load("node:dns/promises"), "lookup", "resolve"],
+    ["a name lookup", deno, "resolveDns"],
+    ["a worker", load("node:worker_threads").Worker.prototype, "postMessage", "on"],
+    ["a worker", prototypeOf("Worker"), "postMessage"],
+    ["a child process", load("node:child_process").ChildProcess.prototype, "spawn"],
+    ["a child process", deno?.Command?.prototype, "spawn", "output"],
+  ];
+  for (const [description, target, ...names] of senders) {
+    for (const name of names) {
+      intercept(target, name, (tracker, { self, real }) => {
+        if (self !== process.stdout && self !== process.stderr) {
+          tracker.noteUntracked(description);
+        }
+        return real();
+      });
+    }
+  }
+}

@@ -1,0 +1,90 @@
+// Lets Deno load kvorum beside a project whose configuration knows nothing of it. No import map is generated, so the project's own, its
+// workspace and its lock file stay in force. This file runs before any package can be imported.
+import { existsSync, readFileSync } from "node:fs";
+import module from "node:module";
+import { pathToFileURL } from "node:url";
+
+/** kvorum's own modules: TypeScript in a clone, and bundles in the package. */
+export const KVORUM_SOURCES: string = new URL("../../../../", import.meta.url).href;
+/** In the URL of a module that is evaluated more than once. */
+export const QUERY: RegExp = /[?&](?:import|copy)=\d+$/;
+
+/** The package has bundled those that are ES modules. */
+const CLONE_LIBRARIES = new URL(`${KVORUM_SOURCES}../node_modules/`).href;
+const REQUIRED = "kvorum-require:";
+const BARE = /^(?![./]|[\w+-]+:)/;
+
+/** Modules that Deno has not seen when it analyzed their importer. */
+const redirected = new Set<string>();
+let isRegistered = false;
+
+/** The URL of an ES module with the exports that require() gives when the module is first imported. */
+export function requiredUrl(id: string): string {
+  return `${REQUIRED}${encodeURIComponent(id)}`;
+}
+
+export function registerDenoHooks(): void {
+  if (isRegistered) {
+    return;
+  }
+  isRegistered = true;
+  module.registerHooks({
+    resolve(specifier, context, next) {
+      const { parentURL = "", conditions } = context;
+      const isOwn = parentURL.startsWith(KVORUM_SOURCES) || parentURL.startsWith(CLONE_LIBRARIES);
+      if (conditions.includes("require") || !isOwn || !BARE.test(specifier)) {
+        // A scope of an import map may name one file.
+        return next(specifier, { ...context, parentURL: context.parentURL?.replace(QUERY, "") });
+      }
+      const id = module.createRequire(parentURL).resolve(specifier);
+      const url = module.isBuiltin(id) ? `node:${specifier}` : pathToFileURL(id).href;
+      redirected.add(url);
+      return { url: url.startsWith("file:") && !isEsModule(url) ? requiredUrl(id) : url, shortCircuit: true };
+    },
+    // With a load hook, Deno no longer refuses the imports that only a resolve hook knows.
+    load(url, context, next) {
+      if (url.startsWith(REQUIRED)) {
+        return {
+          format: "module",
+          source: reexport(decodeURIComponent(url.slice(REQUIRED.length))),
+          shortCircuit: true,
+        };
+      }
+      if (url.startsWith("data:text/javascript,")) {
+        return { format: "module", source: decodeURIComponent(url.slice(url.indexOf(",") + 1)), shortCircuit: true };
+      }
+      if (!url.startsWith("file:")) {
+        return next(url, context);
+      }
+      // Only this result leaves a required file to Deno. Any source, also of JSON or an addon, would be compiled as JavaScript.
+      if (context.conditions.includes("require")) {
+        return { format: "builtin", source: null as never, shortCircuit: true };
+      }
+      // Without a source, Deno compiles the file at the URL that `next` got. It analyzes that file first only if the URL differs.
+      return { ...next(redirected.has(url) ? `${url}#` : url.replace(QUERY, ""), context), source: undefined };
+    },
+  });
+}
+
+function isEsModule(url: string): boolean {
+  let manifest = new URL("package.json", url);
+  while (!existsSync(manifest)) {
+    manifest = new URL("../package.json", manifest);
+  }
+  return (
+    url.endsWith(".mjs") || (!url.endsWith(".cjs") && JSON.parse(readFileSync(manifest, "utf8")).type === "module")
+  );
+}
+
+function reexport(id: string): string {
+  const loaded = module.createRequire(import.meta.url)(id);
+  const names = Object.keys(loaded)
+    .filter((name) => name !== "default")
+    .map((name) => JSON.stringify(name));
+  return [
+    'import { createRequire } from "node:module";',
+    `const loaded = createRequire(${JSON.stringify(import.meta.url)})(${JSON.stringify(id)});`,
+    "export default loaded;",
+    ...names.map((name, i) => `const value${i} = loaded[${name}]; export { value${i} as ${name} };`),
+  ].join("\n");
+}

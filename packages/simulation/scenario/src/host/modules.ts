@@ -1,0 +1,249 @@
+// Loads the user's modules. Node and Deno cache an ES module by its URL, so a query evaluates it again: for another run, or for another
+// region's copy of the application. A module passes its query on to those that it imports, also later. Packages are evaluated once.
+import { existsSync, readFileSync, realpathSync } from "node:fs";
+import module, { type LoadHookSync, type ResolveFnOutput, type ResolveHookSync } from "node:module";
+import { relative } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { codeOf } from "@kvorum/base";
+import { realTime } from "@kvorum/runtime";
+import { isApplicationSite } from "@kvorum/sdk";
+import { outsideScript, scriptContext } from "./context.ts";
+import { KVORUM_SOURCES, QUERY, registerDenoHooks, requiredUrl } from "./deno-modules.ts";
+import { IMPORT_ITERATIONS } from "./limits.ts";
+
+const IS_DENO = "deno" in process.versions;
+const KVORUM_MODULE = /^(?:npm:)?kvorum(?:@[^/]*)?(?=\/|$)/;
+const DENO_KV_PACKAGE = /^(?:npm:)?@deno\/kv(?:@[^/]*)?$/;
+/** Deno fixes the named exports of a built-in module at its first import, which for these precedes the host's patches. */
+const PATCHED_BUILTIN = /^node:(?:crypto|zlib|process|(?:fs|timers|dns)(?:\/promises)?)$/;
+const TYPESCRIPT = /\.m?ts(?:\?|$)/;
+/** Node cannot load a module for these reasons, which a compiler or a bundler would accept. */
+const COMPILER_CODES: readonly unknown[] = [
+  "ERR_MODULE_NOT_FOUND",
+  "ERR_UNSUPPORTED_DIR_IMPORT",
+  "ERR_UNKNOWN_FILE_EXTENSION",
+];
+
+/** The modules that the script has imported, directly or not. A package has no query. */
+const queriesByUrl = new Map<string, string | undefined>();
+/** The import statements of the modules that were requested since the last call of findLoadingModules(). */
+const requested = new Set<string>();
+/** Also those of kvorum and of the runtime. */
+const resolvedUrls = new Set<string>();
+let scriptQuery = "";
+/** Not in the async context: Deno resolves nested imports in that of an earlier import. */
+let startingQuery: string | undefined;
+let evaluations = 0;
+let hooks: { readonly hasCompiler: boolean; readonly remove: () => unknown } | undefined;
+
+/** The user's files that the latest script imports itself, and those that its `application` names. */
+export const importedFiles = { byScript: new Set<string>(), asApplication: new Set<string>() } as const;
+
+/** `kvorum` and its subpaths resolve to the running command's own, so the file needs no local installation. */
+export async function importScriptModule(file: string): Promise<unknown> {
+  scriptQuery = nextQuery("import");
+  importedFiles.byScript.clear();
+  importedFiles.asApplication.clear();
+  const url = withQuery(pathToFileURL(realpathSync(file)).href, scriptQuery);
+  queriesByUrl.set(url, scriptQuery);
+  resolvedUrls.add(url);
+  try {
+    return await import(url);
+  } finally {
+    requested.clear();
+    await resetAmbientContext();
+  }
+}
+
+/** The script's imports get new modules until `load` has settled. One copy at a time. */
+export async function importCopy(load: (query: string) => Promise<unknown>): Promise<unknown> {
+  startingQuery = nextQuery("copy");
+  try {
+    return await load(startingQuery);
+  } finally {
+    startingQuery = undefined;
+  }
+}
+
+/** @throws Error — the runtime is too old */
+export function registerModuleHooks(): void {
+  if (module.registerHooks === undefined) {
+    throw new Error(
+      `a TypeScript scenario needs Node 22 or newer, found ${process.version}; YAML scenarios work with this version`,
+    );
+  }
+  if (hooks === undefined) {
+    if (IS_DENO) {
+      registerDenoHooks();
+    }
+    const own = module.registerHooks({ resolve, ...(!IS_DENO && { load: loadStripped }) });
+    hooks = { hasCompiler: IS_DENO, remove: () => own.deregister() };
+  }
+}
+
+/**
+ * Lets tsx compile from now on, if that may help with what an import threw. It takes longer to start, but knows enums, JSX, imports of
+ * types without `type`, imports without a suffix, and tsconfig.json. Those errors precede the evaluation of any module.
+ * @returns whether to import again
+ */
+export async function addCompilerFor(thrown: unknown): Promise<boolean> {
+  if (hooks?.hasCompiler || !(thrown instanceof SyntaxError || COMPILER_CODES.includes(codeOf(thrown)))) {
+    return false;
+  }
+  hooks?.remove();
+  process.setSourceMapsEnabled(true);
+  (await import("tsx/esm/api")).register();
+  // No load hook: in Node 22 it would reject the CommonJS modules that tsx passes on.
+  module.registerHooks({ resolve });
+  hooks = { hasCompiler: true, remove: () => {} };
+  return true;
+}
+
+/** Resolves when the modules of every import() so far have been read and have begun to run; undefined if there is none. */
+export function findLoadingModules(): Promise<void> | undefined {
+  return requested.size === 0 ? undefined : awaitRequested();
+}
+
+async function awaitRequested(): Promise<void> {
+  while (requested.size > 0) {
+    // The missing export fails this import once all modules are read. Importing them would also wait for their top-level awaits,
+    // which may need virtual time.
+    const source = `import { missing } from "node:os"; ${[...requested].join("")}`;
+    requested.clear();
+    await import(dataUrlOf(source)).catch(() => {});
+    for (let i = 0; i < IMPORT_ITERATIONS; i++) {
+      await new Promise((resolve) => realTime.setImmediate(resolve));
+    }
+    await resetAmbientContext();
+  }
+}
+
+/** Deno runs native callbacks, such as the handler of a mock server, in the async context of the last module that it evaluated. */
+async function resetAmbientContext(): Promise<void> {
+  if (IS_DENO) {
+    await outsideScript(() => import(dataUrlOf(`// ${resolvedUrls.size}`)));
+  }
+}
+
+function nextQuery(kind: "import" | "copy"): string {
+  // CommonJS modules are cached by their paths.
+  const { cache } = module.createRequire(import.meta.url);
+  for (const path of Object.keys(cache).filter((it) => isUsers(pathToFileURL(it).href))) {
+    delete cache[path];
+  }
+  return evaluations++ === 0 && kind === "import" ? "" : `${kind}=${evaluations}`;
+}
+
+const resolve: ResolveHookSync = (specifier, context, next) => {
+  const { parentURL = "", conditions, importAttributes } = context;
+  const caller = scriptContext.getStore();
+  if (queriesByUrl.has(specifier) && (parentURL.startsWith("data:") || parentURL.startsWith(KVORUM_SOURCES))) {
+    return {
+      ...withFormat(IS_DENO ? { url: specifier } : outsideScript(() => next(specifier, context))),
+      shortCircuit: true,
+    };
+  }
+  const isOthers = caller === undefined || !parentURL.startsWith("file:") || parentURL.startsWith(KVORUM_SOURCES);
+  if (isOthers && !queriesByUrl.has(parentURL)) {
+    return outsideScript(() => next(specifier, context));
+  }
+  const found = outsideScript(() => resolveForScript(specifier, context, next));
+  if (conditions.includes("require")) {
+    return found;
+  }
+  const inherited = queriesByUrl.get(parentURL);
+  // A package, such as a router, imports the user's files for the copy that calls it.
+  const query = inherited?.startsWith("copy")
+    ? inherited
+    : (startingQuery ?? inherited ?? caller?.copy?.query ?? scriptQuery);
+  const url = isUsers(found.url) ? withQuery(found.url, query) : replacementOf(specifier, found.url, query);
+  if (isUsers(found.url) && inherited === scriptQuery && importAttributes?.type === undefined) {
+    importedFiles[query === scriptQuery ? "byScript" : "asApplication"].add(fileURLToPath(found.url));
+  }
+  resolvedUrls.add(url);
+  requested.add(`import ${JSON.stringify(url)} with ${JSON.stringify(importAttributes ?? {})};`);
+  if (!/^(?:file|https?):/.test(url) || url.startsWith(KVORUM_SOURCES)) {
+    return url === found.url ? found : { url };
+  }
+  queriesByUrl.set(url, isUsers(found.url) ? query : undefined);
+  return withFormat({ ...found, url });
+};
+
+/** Adds the line of the import to an error, which neither runtime does. */
+const resolveForScript: ResolveHookSync = (specifier, context, next) => {
+  if (KVORUM_MODULE.test(specifier)) {
+    const name = specifier.replace(KVORUM_MODULE, "kvorum");
+    // In a built checkout, the manifest beside the bundles leads to the sources, and the root's to the bundles.
+    const parentURL = import.meta.url.endsWith(".ts") ? import.meta.url : `${KVORUM_SOURCES}index.js`;
+    return next(name, { ...context, parentURL });
+  }
+  try {
+    const found = next(specifier, context);
+    if (!IS_DENO && /^(?:jsr|npm|https?):/.test(found.url)) {
+      throw new TypeError(`only Deno can import "${specifier}"`);
+    }
+    // Under a hook, Deno takes an unknown name for a relative path.
+    if (IS_DENO && found.url.startsWith("file:") && !existsSync(new URL(found.url))) {
+      throw new TypeError(
+        `cannot import "${specifier}": it is no file, no installed package, and not in the import map`,
+      );
+    }
+    return found;
+  } catch (thrown) {
+    const { parentURL = "", conditions } = context;
+    if (thrown instanceof Error && isUsers(parentURL) && !conditions.includes("require")) {
+      const path = fileURLToPath(parentURL);
+      const line = readFileSync(path, "utf8")
+        .split("\n")
+        .findIndex((text) => text.replaceAll("'", '"').includes(`"${specifier}"`));
+      thrown.message = `${relative(process.cwd(), path)}${line < 0 ? "" : `:${line + 1}`}: ${thrown.message}`;
+    }
+    throw thrown;
+  }
+};
+
+function replacementOf(specifier: string, url: string, query: string): string {
+  if (IS_DENO && PATCHED_BUILTIN.test(url)) {
+    return requiredUrl(url);
+  }
+  // The package itself calls Deno.openKv only without its option `implementation`.
+  return DENO_KV_PACKAGE.test(specifier) && query.startsWith("copy")
+    ? dataUrlOf(`export * from ${JSON.stringify(url)}; export const openKv = (path) => Deno.openKv(path || undefined);`)
+    : url;
+}
+
+/** TypeScript is an ES module regardless of package.json, even in node_modules, which holds an installed kvorum's scenarios. */
+function withFormat(found: ResolveFnOutput): ResolveFnOutput {
+  return /\.(?:m?ts|[jt]sx)(?:\?|$)/.test(found.url) ? { ...found, format: "module" } : found;
+}
+
+const loadStripped: LoadHookSync = (url, context, next) => {
+  if (!queriesByUrl.has(url) || !TYPESCRIPT.test(url)) {
+    return next(url, context);
+  }
+  // Suppresses Node's warning that this function is experimental; no other warning occurs during the call.
+  const { emitWarning } = process;
+  process.emitWarning = () => undefined;
+  try {
+    return {
+      format: "module",
+      source: module.stripTypeScriptTypes(readFileSync(new URL(url), "utf8")),
+      shortCircuit: true,
+    };
+  } finally {
+    process.emitWarning = emitWarning;
+  }
+};
+
+function isUsers(url: string): boolean {
+  return /^file:[^#]+$/.test(url) && !url.startsWith(KVORUM_SOURCES) && isApplicationSite([url]);
+}
+
+function withQuery(url: string, query: string): string {
+  const plain = url.replace(QUERY, "");
+  return query === "" ? plain : `${plain}${plain.includes("?") ? "&" : "?"}${query}`;
+}
+
+function dataUrlOf(source: string): string {
+  return `data:text/javascript,${encodeURIComponent(source)}`;
+}

@@ -1,0 +1,158 @@
+// Keeps real time out of a script's results on virtual time.
+//
+// A script continues only in steps. Each step delivers one result, such as that of a call, a timer or a hash, and lasts until the
+// script has reacted to it. Steps follow in the order in which they were requested, and virtual time stands still until none is left.
+// So code that runs between steps has waited for something unknown, while virtual time advanced by an arbitrary amount.
+import { formatDuration } from "@kvorum/base";
+import type { ClusterClock } from "@kvorum/cluster";
+import type { RealWork, RealWorkTracker } from "@kvorum/hook/host";
+import { realTime } from "@kvorum/runtime";
+import { outsideScript, scriptContext } from "./context.ts";
+import { capturePlace } from "./describe-exception.ts";
+import { REAL_WAIT_MS_MAX } from "./limits.ts";
+import { findLoadingModules } from "./modules.ts";
+import { exceptionText, type RealWait, type Task } from "./task.ts";
+
+interface Step {
+  /** Absent if the result is known. */
+  readonly work?: { readonly settled: Promise<unknown>; readonly onTimeout: () => void };
+  readonly deliver: () => void;
+}
+
+export class RealWaits implements RealWorkTracker {
+  /** Waits that virtual time overtook, within an operation or a measurement. */
+  readonly measured = new Set<string>();
+  /** The same elsewhere. */
+  readonly unmeasured = new Set<string>();
+  /** The lines whose requests to other programs took no virtual time. */
+  readonly remote = new Set<string>();
+  readonly outside = outsideScript;
+  readonly #steps: Step[] = [];
+  readonly #untracked = new WeakMap<Task, RealWait>();
+  readonly #timeoutMs: number;
+  #run: { readonly clock: ClusterClock; readonly ended: AbortSignal } | undefined;
+  #isStepping = false;
+  #isInStep = false;
+  /** One timeout is enough: a load may start thousands of requests that never end. */
+  #hasTimedOut = false;
+
+  constructor(timeoutMs = REAL_WAIT_MS_MAX) {
+    this.#timeoutMs = timeoutMs;
+  }
+
+  /** Until then the script is being imported. The run waits for the work that it left in flight. */
+  attach(clock: ClusterClock, ended: AbortSignal): void {
+    this.#run = { clock, ended };
+    void this.resume();
+  }
+
+  /** Resolves in a step of its own. */
+  resume(): Promise<void> {
+    return new Promise((deliver) => this.#add({ deliver }));
+  }
+
+  track<T>({ name, isRemote }: RealWork, result: Promise<T>): Promise<T> {
+    const task = scriptContext.getStore()?.task;
+    const findPlace = capturePlace();
+    const onTimeout = (): void => {
+      const text = `${name} did not end within ${formatDuration(this.#timeoutMs)} of real time`;
+      this.#report(task, { place: findPlace(), text });
+    };
+    const work = { settled: Promise.allSettled([result]), onTimeout };
+    if (this.#run === undefined) {
+      this.#add({ work, deliver: () => {} });
+      return result;
+    }
+    this.check(task, findPlace);
+    if (isRemote) {
+      this.remote.add(findPlace() ?? "an unknown line");
+    }
+    return new Promise((resolve) => this.#add({ work, deliver: () => resolve(result) }));
+  }
+
+  noteUntracked(name: string): void {
+    const task = scriptContext.getStore()?.task;
+    if (task !== undefined && !this.#untracked.has(task)) {
+      this.#untracked.set(task, { place: capturePlace()(), text: `it waited for ${name}` });
+    }
+  }
+
+  /** Call it when the task's code does something that the run sees. */
+  check(task: Task | undefined, findPlace = (): string | null => capturePlace()()): void {
+    if (this.#run === undefined || this.#isInStep || task === undefined) {
+      return;
+    }
+    const known = this.#untracked.get(task);
+    const text = known?.text ?? "it waited for something outside the cluster";
+    this.#report(task, { place: known?.place ?? findPlace(), text });
+    // What follows belongs to the same wait.
+    this.#isInStep = true;
+    realTime.nextTick?.(() => {
+      this.#isInStep = false;
+    });
+    void this.resume();
+  }
+
+  /** Call it when virtual time ends a wait of the task, as a timeout does. Its real work has then had no time to end. */
+  checkOvertaken(task: Task): void {
+    const wait = this.#untracked.get(task);
+    if (wait !== undefined) {
+      this.#report(task, wait);
+    }
+  }
+
+  #report(task: Task | undefined, wait: RealWait): void {
+    if (!this.#run?.ended.aborted) {
+      (task?.discard?.(wait) ? this.measured : this.unmeasured).add(exceptionText(wait));
+    }
+  }
+
+  #add(step: Step): void {
+    this.#steps.push(step);
+    if (this.#run !== undefined && !this.#isStepping) {
+      this.#isStepping = true;
+      this.#run.clock.suspendDuring?.(outsideScript(() => this.#takeSteps()));
+    }
+  }
+
+  async #takeSteps(): Promise<void> {
+    while (this.#steps.length > 0) {
+      for (const { work, deliver } of this.#steps.splice(0)) {
+        if (work !== undefined && !this.#hasTimedOut && !(await this.#endsInTime(work.settled))) {
+          this.#hasTimedOut = true;
+          work.onTimeout();
+        }
+        // Between two immediates the runtime runs all promise reactions and ticks, and no callback of real work.
+        realTime.setImmediate(() => {
+          this.#isInStep = true;
+          deliver();
+        });
+        await new Promise((resolve) =>
+          realTime.setImmediate(() => {
+            const loading = findLoadingModules();
+            this.#isInStep = loading !== undefined;
+            resolve(loading);
+          }),
+        );
+        this.#isInStep = false;
+      }
+    }
+    this.#isStepping = false;
+  }
+
+  /** The end of the run also ends the wait. */
+  async #endsInTime(settled: Promise<unknown>): Promise<boolean> {
+    const ended = this.#run?.ended;
+    const { promise, resolve } = Promise.withResolvers<boolean>();
+    const giveUp = (): void => resolve(false);
+    const timer = realTime.setTimeout(giveUp, ended?.aborted ? 0 : this.#timeoutMs);
+    ended?.addEventListener("abort", giveUp);
+    void settled.then(() => resolve(true));
+    try {
+      return await promise;
+    } finally {
+      realTime.clearTimeout(timer);
+      ended?.removeEventListener("abort", giveUp);
+    }
+  }
+}

@@ -1,0 +1,167 @@
+// Hosts the code of one script, from its import to the end of its run. On virtual time its clocks, timers and random values are the
+// run's. Its stores follow the calling workload, and what it throws outside its own promise is its failure.
+import { syncBuiltinESMExports } from "node:module";
+import { createPrng, type Prng } from "@kvorum/base";
+import type { Cluster } from "@kvorum/cluster";
+import {
+  type ApplicationRandom,
+  hostEnvironment,
+  hostStores,
+  interceptRealWork,
+  ROUTED_STORES,
+  replaceNodeClocks,
+  replaceProperties,
+} from "@kvorum/hook/host";
+import { type Copy, outsideScript, type ScriptContext, type ScriptEnvironment, scriptContext } from "./context.ts";
+import { CronJobs } from "./cron-jobs.ts";
+import { registerModuleHooks } from "./modules.ts";
+import { patchProcess } from "./process-patches.ts";
+import { RealWaits } from "./real-waits.ts";
+import { ScriptClock } from "./script-clock.ts";
+import type { Task } from "./task.ts";
+
+interface HostedRun {
+  readonly cluster: Pick<Cluster, "clock">;
+  readonly seed: number;
+  /** Takes over what the script's modules started at their import. */
+  readonly task: Task;
+}
+
+const STORES: typeof ROUTED_STORES = {
+  ...ROUTED_STORES,
+  // A script may open an address on purpose, while an application's address is that of its real cluster.
+  takes: (entry) => (entry === "address" ? scriptContext.getStore()?.copy : scriptContext.getStore()) !== undefined,
+};
+
+/** The script states its seed, so its import cannot depend on it. */
+const IMPORT_SEED = 0;
+
+let isPatched = false;
+/** Of the script that was imported last, until a run takes it. */
+let imported: ScriptHost | undefined;
+
+export class ScriptHost implements ScriptEnvironment {
+  readonly cronJobs = new CronJobs();
+  readonly waits: RealWaits | undefined;
+  readonly clock: ScriptClock | undefined;
+  random: ApplicationRandom | undefined;
+  /** Whether it imported the script. */
+  hasImported = false;
+  readonly #mode: Cluster["mode"];
+  /** Thrown outside the promise of the import, before the run. */
+  readonly #earlyFailures: unknown[] = [];
+  readonly #importContext: ScriptContext & { task: Task } = {
+    task: {
+      ended: new AbortController().signal,
+      fail: (thrown) => this.#earlyFailures.push(thrown),
+      calls: { ended: () => {} },
+    },
+    environment: this,
+    copy: undefined,
+  };
+
+  constructor(mode: Cluster["mode"]) {
+    this.#mode = mode;
+    if (mode === "sim") {
+      this.waits = new RealWaits();
+      this.clock = new ScriptClock(this.waits);
+      this.random = randomOf(createPrng(IMPORT_SEED, "import"));
+    }
+  }
+
+  /** The host that imported the script, or a new one if a program passes its own functions to the runner. */
+  static forRun(mode: Cluster["mode"]): ScriptHost {
+    const host = imported !== undefined && imported.#mode === mode ? imported : new ScriptHost(mode);
+    imported = undefined;
+    return host;
+  }
+
+  async import(load: () => Promise<unknown>): Promise<unknown> {
+    prepareProcess();
+    try {
+      const exports = await scriptContext.run(this.#importContext, load);
+      this.hasImported = true;
+      imported = this;
+      return exports;
+    } finally {
+      this.clock?.endImport();
+    }
+  }
+
+  attach({ cluster: { clock }, seed, task }: HostedRun): void {
+    this.#importContext.task = task;
+    this.random &&= randomOf(createPrng(seed, "script"));
+    this.waits?.attach(clock, task.ended);
+    this.clock?.attach(clock, task);
+    for (const thrown of this.#earlyFailures) {
+      task.fail(thrown);
+    }
+  }
+
+  addCronJob(parameters: readonly unknown[]): void {
+    this.cronJobs.add(parameters);
+  }
+
+  /** @param copy default: that of the calling code */
+  run<T>(task: Task, work: () => T, copy: Copy | undefined = scriptContext.getStore()?.copy): T {
+    return scriptContext.run({ task, environment: this, copy }, work);
+  }
+
+  /** Runs the runner's own `work` for the script, which then continues in a step of its own. */
+  async serve<T>(work: () => Promise<T>): Promise<T> {
+    try {
+      return await outsideScript(work);
+    } finally {
+      await this.waits?.resume();
+    }
+  }
+}
+
+/** Call it before the user's modules are imported, since they may keep references to the globals. Other code sees no change. */
+export function prepareProcess(): void {
+  registerModuleHooks();
+  hostStores(STORES);
+  // Deno has this function only with a flag. Its promise resolves at once, so that awaiting it does not stop an import.
+  const cron = (...parameters: unknown[]): Promise<void> => Promise.resolve(findEnvironment()?.addCronJob(parameters));
+  replaceProperties(Reflect.get(globalThis, "Deno"), { cron });
+  if (isPatched) {
+    return;
+  }
+  isPatched = true;
+  const findClock = (): ScriptEnvironment["clock"] => findEnvironment()?.clock;
+  hostEnvironment(
+    { findClock, findRandom: () => findEnvironment()?.random, findCompute },
+    new AbortController().signal,
+  );
+  replaceNodeClocks(findClock);
+  interceptRealWork(() => findEnvironment()?.waits);
+  patchProcess();
+  syncBuiltinESMExports();
+  process.on("uncaughtException", onUncaught);
+}
+
+function findEnvironment(): ScriptEnvironment | undefined {
+  return scriptContext.getStore()?.environment;
+}
+
+function findCompute(): ((start: () => Promise<unknown>) => Promise<unknown>) | undefined {
+  const waits = findEnvironment()?.waits;
+  return waits && ((start) => waits.track({ name: "crypto.subtle", isRemote: false }, outsideScript(start)));
+}
+
+function randomOf(prng: Prng): ApplicationRandom {
+  return { float: () => (prng.float() + prng.float() / 2 ** 32) % 1, streamFor: () => prng };
+}
+
+/** Also called for a rejection without a handler. */
+function onUncaught(thrown: unknown): void {
+  const task = scriptContext.getStore()?.task;
+  if (task !== undefined) {
+    task.fail(thrown);
+  } else if (process.listenerCount("uncaughtException") === 1) {
+    process.off("uncaughtException", onUncaught);
+    process.nextTick(() => {
+      throw thrown;
+    });
+  }
+}

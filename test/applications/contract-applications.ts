@@ -1,0 +1,111 @@
+// Small applications that say what they observe of the tool that runs them. `own` is a client that the tool itself provides.
+
+export interface Application {
+  /** Its row in the table of differences, if it has one. */
+  readonly name: string;
+  /** What it observes under every tool, unless it has a row. */
+  readonly expected?: string;
+  readonly source: string;
+}
+
+/** A File takes its time from the real clock under every tool. */
+const IS_VIRTUAL = 'Math.abs(Date.now() - new File([], "").lastModified) > 86_400_000';
+
+const writing = (key: string): string => `
+  export async function observe(own) {
+    await kv.set(["${key}"], 1);
+    return (await own.get(["${key}"])).value === 1 ? "cluster" : "another store";
+  }`;
+
+const SLEEPING = `
+  export async function observe() {
+    const start = Date.now();
+    await sleep(40);
+    return ${IS_VIRTUAL} && Date.now() - start === 40 ? "virtual" : "real";
+  }`;
+
+export const APPLICATIONS: readonly Application[] = [
+  {
+    name: "`Deno.openKv()`",
+    source: `const kv = await globalThis.Deno?.openKv();
+      ${writing("deno").replace("await kv", 'if (!kv) return "missing"; await kv')}`,
+  },
+  {
+    name: "openKv of kvorum",
+    expected: "cluster",
+    source: `import { openKv } from "kvorum"; const kv = await openKv(); ${writing("kvorum")}`,
+  },
+  {
+    name: "openKv of @deno/kv",
+    expected: "cluster",
+    source: `import { openKv } from "@deno/kv"; const kv = await openKv(); ${writing("package")}`,
+  },
+  {
+    name: "A path in `openKv` of `kvorum`",
+    source: `import { existsSync } from "node:fs"; import { openKv } from "kvorum";
+      const kv = await openKv("./data");
+      export async function observe(own) {
+        await kv.set(["path"], 1);
+        const values = [(await kv.get(["path"])).value, (await own.get(["path"])).value];
+        return existsSync("data") ? "a file" : values.join() === "1," ? "own database" : "default database";
+      }`,
+  },
+  {
+    name: "a write at import",
+    expected: "stored",
+    source: `import { openKv } from "@deno/kv"; await (await openKv()).set(["seeded"], "stored");
+      export const observe = async (own) => (await own.get(["seeded"])).value;`,
+  },
+  {
+    name: "a queue",
+    expected: "delivered",
+    source: `import { openKv } from "kvorum"; const kv = await openKv();
+      export async function observe(own) {
+        const received = new Promise((resolve) => kv.listenQueue(resolve));
+        await own.enqueue("delivered");
+        await kv.enqueue("delivered");
+        return await received;
+      }`,
+  },
+  {
+    name: "a copied date",
+    expected: "a date",
+    source: 'export const observe = () => (new Date().constructor === Date ? "a date" : "an object");',
+  },
+  {
+    name: "`Date` and the global timers",
+    source: `const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms)); ${SLEEPING}`,
+  },
+  {
+    name: "`node:timers/promises`",
+    source: `import timers from "node:timers/promises"; const sleep = (ms) => timers.setTimeout(ms); ${SLEEPING}`,
+  },
+  {
+    name: "`crypto.subtle`",
+    source: `export async function observe(own) {
+        const key = await crypto.subtle.importKey("raw", new Uint8Array(8), "PBKDF2", false, ["deriveBits"]);
+        const [write, start] = [own.set(["beside"], 1), performance.now()];
+        await crypto.subtle.deriveBits({ name: "PBKDF2", hash: "SHA-256", salt: new Uint8Array(8), iterations: 100_000 }, key, 256);
+        const elapsed = performance.now() - start;
+        await write;
+        return elapsed === 0 ? "no time" : "real";
+      }`,
+  },
+  {
+    name: "Random values",
+    source: `export const observe = () =>
+      "drawn " + [Math.random(), crypto.randomUUID(), crypto.getRandomValues(new Uint32Array(1))];`,
+  },
+  {
+    name: "`Deno.env`",
+    source: 'export const observe = () => (globalThis.Deno?.env?.get("NO_COLOR") === "1" ? "yes" : "missing");',
+  },
+  // Last, since it defines Deno in Node.
+  {
+    name: "kvorum/register, with the URL of a real cluster",
+    expected: "not contacted",
+    source: `import "kvorum/register"; import { url } from "./real-cluster.mjs";
+      const kv = await Deno.openKv(url);
+      export const observe = async () => (await kv.set(["a"], 1)).ok && "not contacted";`,
+  },
+];
