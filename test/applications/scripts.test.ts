@@ -92,9 +92,9 @@ describe.for(RUNTIMES)("on %s", (runtime) => {
     using project = projectOn(runtime, {
       "app.ts": `import { execFile } from "node:child_process";
         const kv = await Deno.openKv();
-        export async function message() {
-          const { port1, port2 } = new MessageChannel();
-          await new Promise((resolve) => { port1.onmessage = resolve; port2.postMessage(1); });
+        export async function unknown() {
+          const cell = new Int32Array(new SharedArrayBuffer(4));
+          await Atomics.waitAsync(cell, 0, 0, 1).value;
           await kv.set(["a"], 1);
         }
         export async function fallback() {
@@ -102,8 +102,8 @@ describe.for(RUNTIMES)("on %s", (runtime) => {
           await kv.set(["a"], 1);
         }`,
       "load.ts": script(
-        `${APPLICATION} workloads: [work("message"), work("fallback")]`,
-        '(stage) => stage.measure(US, "transaction", stage.app.message)',
+        `${APPLICATION} workloads: [work("unknown"), work("fallback")]`,
+        '(stage) => stage.measure(US, "transaction", stage.app.unknown)',
       ),
     });
     const { report, failures } = await run(project);
@@ -220,7 +220,7 @@ test("a Deno workspace runs on processes, with the lag of its links, and Ctrl-C 
   expect([aborted, functions?.[0]?.failed]).toEqual([true, 0]);
   const asia = regions.find(({ region }) => region === ASIA);
   expect(asia?.unmeasured).toBeUndefined();
-  expect(asia?.applyLagMs.p50).toBeGreaterThan(100);
+  expect(asia?.replicationLagMs?.p50).toBeGreaterThan(100);
   expect(project.read("deno.jsonc")).toBe(WORKSPACE["deno.jsonc"]);
   expect(existsSync(join(project.directory, "deno.lock"))).toBe(false);
 });

@@ -3,6 +3,9 @@ import { realTime } from "@kvorum/runtime";
 
 export const NODE_PARENT_VARIABLE = "KVORUM_NODE_PARENT";
 
+/** They take more than 1 ms, and so include a tick of the wall clock. */
+const ORIGIN_SAMPLES = 30_000;
+
 export interface NodeParent {
   /** Datacenters stay on Node. */
   readonly execPath: string;
@@ -21,13 +24,10 @@ export const NODE_PARENT: NodeParent | null = JSON.parse(
 
 /** The wall time at which process.hrtime() was zero: in Node when the machine started, and in Deno when the process did. */
 export function measureHrtimeOriginMs(): number {
-  // The wall clock is rounded down and is read first, so no sample is too high, and the highest of two ms is exact to microseconds.
+  // The wall clock is rounded down and is read first, so no sample is too high, and one just after its tick is exact.
   let originMs = Number.NEGATIVE_INFINITY;
-  for (let ticks = 0, lastMs = realTime.wallNowMs(); ticks < 2; ) {
-    const wallMs = realTime.wallNowMs();
-    originMs = Math.max(originMs, wallMs - Number(process.hrtime.bigint()) / 1e6);
-    ticks += Number(wallMs !== lastMs);
-    lastMs = wallMs;
+  for (let i = 0; i < ORIGIN_SAMPLES; i++) {
+    originMs = Math.max(originMs, realTime.wallNowMs() - Number(process.hrtime.bigint()) / 1e6);
   }
   return originMs;
 }

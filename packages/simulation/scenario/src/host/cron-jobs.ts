@@ -2,7 +2,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { outsideScript, scriptContext } from "./context.ts";
 import { parseCronSchedule } from "./cron-schedule.ts";
-import { CRON_BACKOFF_MS } from "./limits.ts";
+import { CRON_BACKOFF_MS, CRON_SLEEP_MS_MAX } from "./limits.ts";
 
 interface Registration {
   /** Undefined outside a copy. */
@@ -27,9 +27,6 @@ export interface CronRun {
   readonly primaryRegion: () => string;
   readonly onFailure: (name: string, thrown: unknown) => void;
 }
-
-/** A real timer cannot wait for a month. */
-const SLEEP_MS_MAX = 86_400_000;
 
 export class CronJobs {
   readonly #jobs = new Map<string, Job>();
@@ -70,7 +67,7 @@ export class CronJobs {
 async function runOnSchedule(job: Job, run: CronRun): Promise<void> {
   let dueAtMs = job.nextAfter(run.wallNowMs());
   while (dueAtMs !== null && !run.ended.aborted) {
-    await run.sleep(Math.min(dueAtMs - run.wallNowMs(), SLEEP_MS_MAX));
+    await run.sleep(Math.min(dueAtMs - run.wallNowMs(), CRON_SLEEP_MS_MAX));
     if (run.wallNowMs() >= dueAtMs) {
       await runWithRetries(job, run);
       dueAtMs = job.nextAfter(run.wallNowMs());

@@ -1,7 +1,7 @@
 // Loads the user's modules. Node and Deno cache an ES module by its URL, so a query evaluates it again: for another run, or for another
 // region's copy of the application. A module passes its query on to those that it imports, also later. Packages are evaluated once.
 import { existsSync, readFileSync, realpathSync } from "node:fs";
-import module, { type LoadHookSync, type ResolveFnOutput, type ResolveHookSync } from "node:module";
+import module, { type LoadHookSync, type ModuleHooks, type ResolveFnOutput, type ResolveHookSync } from "node:module";
 import { relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { codeOf } from "@kvorum/base";
@@ -34,7 +34,8 @@ let scriptQuery = "";
 /** Not in the async context: Deno resolves nested imports in that of an earlier import. */
 let startingQuery: string | undefined;
 let evaluations = 0;
-let hooks: { readonly hasCompiler: boolean; readonly remove: () => unknown } | undefined;
+let hooks: ModuleHooks | undefined;
+let hasCompiler = IS_DENO;
 
 /** The user's files that the latest script imports itself, and those that its `application` names. */
 export const importedFiles = { byScript: new Set<string>(), asApplication: new Set<string>() } as const;
@@ -76,8 +77,7 @@ export function registerModuleHooks(): void {
     if (IS_DENO) {
       registerDenoHooks();
     }
-    const own = module.registerHooks({ resolve, ...(!IS_DENO && { load: loadStripped }) });
-    hooks = { hasCompiler: IS_DENO, remove: () => own.deregister() };
+    hooks = module.registerHooks({ resolve, ...(!IS_DENO && { load: loadStripped }) });
   }
 }
 
@@ -87,15 +87,15 @@ export function registerModuleHooks(): void {
  * @returns whether to import again
  */
 export async function addCompilerFor(thrown: unknown): Promise<boolean> {
-  if (hooks?.hasCompiler || !(thrown instanceof SyntaxError || COMPILER_CODES.includes(codeOf(thrown)))) {
+  if (hasCompiler || !(thrown instanceof SyntaxError || COMPILER_CODES.includes(codeOf(thrown)))) {
     return false;
   }
-  hooks?.remove();
+  hasCompiler = true;
+  hooks?.deregister();
   process.setSourceMapsEnabled(true);
   (await import("tsx/esm/api")).register();
   // No load hook: in Node 22 it would reject the CommonJS modules that tsx passes on.
-  module.registerHooks({ resolve });
-  hooks = { hasCompiler: true, remove: () => {} };
+  hooks = module.registerHooks({ resolve });
   return true;
 }
 

@@ -123,6 +123,8 @@ export class RealWaits implements RealWorkTracker {
           work.onTimeout();
         }
         // Between two immediates the runtime runs all promise reactions and ticks, and no callback of real work.
+        // Deno may still have reactions to such work pending, which the empty immediate keeps out of the step.
+        realTime.setImmediate(() => {});
         realTime.setImmediate(() => {
           this.#isInStep = true;
           deliver();

@@ -1,0 +1,23 @@
+import { expect, test } from "vitest";
+import { parseCronSchedule } from "./cron-schedule.ts";
+
+// A Thursday.
+const START_MS = Date.parse("2026-01-01T00:06:30Z");
+
+test.for([
+  ["* * * * *", "01-01T00:07"],
+  ["5/15 * * * *", "01-01T00:20"],
+  ["0 0 * * 1", "01-04T00:00"],
+  ["0 9 * * MON", "01-05T09:00"],
+  [{ hour: { every: 2 } }, "01-01T02:00"],
+  [{ minute: { exact: [3, 40] } }, "01-01T00:40"],
+  [{ minute: { start: 1, end: 5 } }, "01-01T01:01"],
+  [{ dayOfWeek: 7 }, "01-03T00:00"],
+  [{ month: 3 }, "03-01T00:00"],
+])("%j is next due at %s", ([schedule, expected]) => {
+  expect(parseCronSchedule(schedule)(START_MS)).toBe(Date.parse(`2026-${expected}Z`));
+});
+
+test.for(["", "* * *", "61 * * * *", undefined])("%j is refused", (schedule) => {
+  expect(() => parseCronSchedule(schedule)).toThrow("Invalid cron schedule");
+});
