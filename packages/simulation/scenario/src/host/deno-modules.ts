@@ -60,8 +60,12 @@ export function registerDenoHooks(): void {
       if (context.conditions.includes("require")) {
         return { format: "builtin", source: null as never, shortCircuit: true };
       }
-      // Without a source, Deno compiles the file at the URL that `next` got. It analyzes that file first only if the URL differs.
-      return { ...next(redirected.has(url) ? `${url}#` : url.replace(QUERY, ""), context), source: undefined };
+      // Without a source, Deno compiles the file itself. If `next` got another URL, it takes the file from there, and analyzes it first.
+      const fileUrl = redirected.has(url) ? `${url}#` : url.replace(QUERY, "");
+      if (fileUrl !== url) {
+        next(fileUrl, context);
+      }
+      return { format: undefined, shortCircuit: true };
     },
   });
 }
