@@ -1,5 +1,6 @@
 // An application as the workload of a script, on Node and on Deno. Times follow from the round trip of 222 ms between the two regions.
 import { existsSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import type { Report } from "@kvorum/scenario";
 import { describe, expect, test } from "vitest";
@@ -52,6 +53,7 @@ const AWAITED_WORK = {
   handle: 'open("app.ts").then(async (file) => [await file.stat(), await file.close()])',
   stream: 'buffer(createReadStream("app.ts"))',
   deno: 'Deno.readDir && Promise.all([Deno.readTextFile("app.ts"), Array.fromAsync(Deno.readDir("."))])',
+  copied: 'Deno.open?.("app.ts").then(async ({ readable }) => readable.pipeTo((await Deno.create("copy")).writable))',
   wasm: "WebAssembly.instantiate(new Uint8Array([0, 97, 115, 109, 1, 0, 0, 0]))",
   later: 'import("./later.ts")',
   fetch: "fetch(process.env.MOCK, { signal: AbortSignal.timeout(5) }).then((it) => it.json())",
@@ -61,9 +63,11 @@ describe.for(RUNTIMES)("on %s", (runtime) => {
   test("computation, files and fetch take no virtual time", async () => {
     const names = Object.keys(AWAITED_WORK);
     using project = projectOn(runtime, {
-      "later.ts": 'import "./nested.ts"; await import("./last.ts");',
+      "later.ts":
+        'import "./nested.ts"; await import("./last.ts"); await import("./data.json", { with: { type: "json" } });',
+      "data.json": "{}",
       "nested.ts": "export {};",
-      "last.ts": "export {};",
+      "last.ts": 'await crypto.subtle.digest("SHA-256", new Uint8Array(1));',
       "app.ts": `import assert from "node:assert"; import { generateKeyPair, scrypt } from "node:crypto"; import { createReadStream } from "node:fs";
         import { open, readFile } from "node:fs/promises"; import { Readable } from "node:stream"; import { buffer } from "node:stream/consumers";
         import { pipeline } from "node:stream/promises"; import { promisify } from "node:util"; import { createGunzip, createGzip, gzip } from "node:zlib";
@@ -92,9 +96,9 @@ describe.for(RUNTIMES)("on %s", (runtime) => {
     using project = projectOn(runtime, {
       "app.ts": `import { execFile } from "node:child_process";
         const kv = await Deno.openKv();
+        const cell = new Int32Array(new SharedArrayBuffer(4)); setInterval(() => Atomics.notify(cell, 0), 97);
         export async function unknown() {
-          const cell = new Int32Array(new SharedArrayBuffer(4));
-          await Atomics.waitAsync(cell, 0, 0, 1).value;
+          await Atomics.waitAsync(cell, 0, 0).value;
           await kv.set(["a"], 1);
         }
         export async function fallback() {
@@ -228,7 +232,7 @@ test("a Deno workspace runs on processes, with the lag of its links, and Ctrl-C 
 test.for([
   ["sweep", "load.ts", "--vary", "workloads.0.ratePerSecond=1,2", "--seeds", "1..2"],
   ["fidelity", "load.ts"],
-])("%s runs a Deno workspace", { tags: ["full"] }, async (words) => {
+])("%s runs a Deno workspace", async (words) => {
   using project = new Project(WORKSPACE);
   expect(await kvorum(project, ...words)).toMatchObject({ exitCode: 0, stderr: expect.stringMatching(/^= /m) });
 });
@@ -265,4 +269,25 @@ test("a copy that needs a compiler runs on Node, and an address in it is not con
   }).install();
   const { report, failures } = await run(project);
   expect([failures, report.functions?.[0]?.functionMs.p50]).toEqual([[], expect.closeTo(222, -1)]);
+});
+
+test("the handler of Deno.serve is the copy's fetch", async () => {
+  using project = projectOn("deno", {
+    "app.ts": `const kv = await Deno.openKv();
+      Deno.serve({ hostname: "127.0.0.1" }, async ({ url }) => Response.json(await kv.get([url])));`,
+    "load.ts": script(
+      `${APPLICATION} workloads: [work("get", ASIA, (_, { app }) => app.fetch(new Request("http://localhost/")))]`,
+    ),
+  });
+  const { report, failures } = await run(project);
+  expect([failures, report.functions?.[0]?.functionMs.p50]).toEqual([[], expect.closeTo(222, -1)]);
+});
+
+test("no seed inherits the state that another left in a package", async () => {
+  using project = projectOn("node", {
+    "node_modules/ids/index.js": "let last = 0; exports.next = () => ++last;",
+    "load.ts": script("", "async () => log(next())", `import { next } from "ids"; ${LOG}`),
+  });
+  const seeds = availableParallelism() + 1;
+  expect((await run(project, ["--on", "sim", "--seeds", `1..${seeds}`])).logged).toEqual(Array(seeds).fill(1));
 });

@@ -24,7 +24,7 @@ interface Batch<Task, Result> {
 }
 
 type Reply<Result> =
-  | { readonly kind: "done"; readonly result: Result }
+  | { readonly kind: "done"; readonly result: Result; readonly hasState: boolean }
   | { readonly kind: "failed"; readonly code: ErrorCode; readonly message: string; readonly runtime: unknown };
 
 /** Workers start on demand, and stay warm for the next batch. */
@@ -56,9 +56,10 @@ export class WorkerPool<Task, Result> implements AsyncDisposable {
   }
 
   async #drain(queue: Iterable<Task>, { signal, describe, onResult }: Batch<Task, Result>): Promise<void> {
-    const worker = this.#idle.pop() ?? (await this.#start());
+    let worker = this.#idle.pop();
     try {
       for (const task of queue) {
+        worker ??= await this.#start();
         worker.postMessage(task);
         const reply: Reply<Result> = (await once(worker, "message", { signal }))[0];
         if (reply.kind === "failed") {
@@ -67,10 +68,16 @@ export class WorkerPool<Task, Result> implements AsyncDisposable {
           });
         }
         await onResult(task, reply.result);
+        if (reply.hasState) {
+          await worker.terminate();
+          worker = undefined;
+        }
       }
-      this.#idle.push(worker);
+      if (worker !== undefined) {
+        this.#idle.push(worker);
+      }
     } catch (error) {
-      await worker.terminate();
+      await worker?.terminate();
       if (!signal.aborted) {
         throw error;
       }
@@ -90,12 +97,12 @@ export class WorkerPool<Task, Result> implements AsyncDisposable {
   }
 }
 
-/** The worker's side of a `WorkerPool`. */
-export function serveTasks<Task, Result>(run: (task: Task) => Promise<Result>): void {
+/** The worker's side of a `WorkerPool`. @param hasState whether a task has left state that would affect the next; the worker is then replaced */
+export function serveTasks<Task, Result>(run: (task: Task) => Promise<Result>, hasState = (): boolean => false): void {
   const reply = (message: Reply<Result>): void => parentPort?.postMessage(message);
   parentPort?.on("message", async (task: Task) => {
     try {
-      reply({ kind: "done", result: await run(task) });
+      reply({ kind: "done", result: await run(task), hasState: hasState() });
     } catch (thrown) {
       const { code, message, details } = KvorumError.from(thrown);
       reply({ kind: "failed", code, message, runtime: details.runtime });

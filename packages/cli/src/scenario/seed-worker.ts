@@ -3,7 +3,13 @@
 import { shellWord } from "@kvorum/base";
 import { importSampling } from "@kvorum/sampling";
 import { type Report, runScenario } from "@kvorum/scenario";
-import { type LoadedScenario, loadScenarioFile, reloaded, withSettings } from "@kvorum/scenario/loading";
+import {
+  hasLoadedPackages,
+  type LoadedScenario,
+  loadScenarioFile,
+  reloaded,
+  withSettings,
+} from "@kvorum/scenario/loading";
 import type { Settings } from "@kvorum/scenario/settings";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { inheritDivertedConsole } from "../frame/divert-console.ts";
@@ -26,7 +32,7 @@ serveTasks(async ({ file, seed, settings }: SeedTask) => {
   const scenario = await (known === undefined ? loadScenarioFile(file) : reloaded(known, "sim"));
   loaded.set(file, scenario);
   return runSeed(settings === undefined ? scenario : withSettings(scenario, settings), seed);
-});
+}, hasLoadedPackages);
 
 async function runSeed({ file, scenario, play, topology }: LoadedScenario, seed: number): Promise<Report> {
   const { regionLeaseMs, operationsOpenMax } = scenario;

@@ -1,7 +1,8 @@
 // Tells a tool about the asynchronous work that an application starts in the real world, which virtual time would otherwise overtake.
 import process from "node:process";
-import { promisify } from "node:util";
 import type { Transform } from "node:stream";
+import { promisify } from "node:util";
+import { FILE_CHUNK_BYTES } from "./limits.ts";
 import { type Intercept, type InterceptedCall, interceptCalls, replaceProperties } from "./replace-properties.ts";
 
 export interface RealWork {
@@ -18,6 +19,12 @@ export interface RealWorkTracker {
   track<T>(work: RealWork, result: Promise<T>): Promise<T>;
   /** The caller has started work whose end is unknown, such as a message to a socket. */
   noteUntracked(name: string): void;
+}
+
+interface DenoFile {
+  read(into: Uint8Array): Promise<number | null>;
+  write(bytes: Uint8Array): Promise<number>;
+  close(): void;
 }
 
 type Track = Intercept<RealWorkTracker>;
@@ -56,6 +63,9 @@ export function interceptRealWork(findTracker: () => RealWorkTracker | undefined
   local(load("node:fs/promises"));
   for (const target of deno === undefined ? [] : [deno, deno.FsFile.prototype]) {
     local(target, (name) => `${name}Sync` in target);
+  }
+  if (deno !== undefined) {
+    interceptFileStreams(deno.FsFile.prototype, findTracker);
   }
   // The class of file handles is not exported.
   intercept(load("node:fs/promises"), "open", async (tracker, { real }) => {
@@ -119,6 +129,47 @@ function byteStreamOf(chunks: AsyncGenerator): ReadableStream {
       controller.byobRequest?.respond(0);
     },
   });
+}
+
+/** Deno's own streams of a file bypass its methods. These use them, and close the file at their end as Deno's do. */
+function interceptFileStreams(prototype: object, findTracker: () => RealWorkTracker | undefined): void {
+  const streams = {
+    readable: (file: DenoFile) =>
+      new ReadableStream({
+        type: "bytes",
+        async pull(controller) {
+          const chunk = new Uint8Array(FILE_CHUNK_BYTES);
+          const length = await file.read(chunk);
+          if (length !== null) {
+            return controller.enqueue(chunk.subarray(0, length));
+          }
+          file.close();
+          controller.close();
+          controller.byobRequest?.respond(0);
+        },
+        cancel: () => file.close(),
+      }),
+    writable: (file: DenoFile) =>
+      new WritableStream<Uint8Array>({
+        async write(chunk) {
+          for (let written = 0; written < chunk.length; ) {
+            written += await file.write(chunk.subarray(written));
+          }
+        },
+        close: () => file.close(),
+        abort: () => file.close(),
+      }),
+  };
+  for (const [name, create] of Object.entries(streams)) {
+    const native = Object.getOwnPropertyDescriptor(prototype, name)?.get;
+    Object.defineProperty(prototype, name, {
+      get(this: DenoFile): unknown {
+        const value = findTracker() === undefined ? native?.call(this) : create(this);
+        Object.defineProperty(this, name, { value });
+        return value;
+      },
+    });
+  }
 }
 
 /** The streams of node:zlib, which are also behind Node's CompressionStream, compute one chunk at a time in the thread pool. */

@@ -29,7 +29,9 @@ export class ApplicationCopy implements Copy {
   isStarting = true;
   /** What the script's `application` resolved to. */
   exports: unknown;
+  handler: Copy["handler"];
   readonly #parts: CopyParts;
+  readonly #task: Task;
   /** What the start may be waiting for, and would wait for forever. */
   readonly #endless: (() => void)[] = [];
   #lastEndless: string | undefined;
@@ -39,6 +41,16 @@ export class ApplicationCopy implements Copy {
   constructor(parts: CopyParts) {
     this.region = parts.region;
     this.#parts = parts;
+    const calls: Task["calls"] = {
+      started: () => {
+        this.#callsInFlight += 1;
+      },
+      ended: (call) => {
+        this.#callsInFlight -= 1;
+        parts.task.calls.ended(call);
+      },
+    };
+    this.#task = { ...parts.task, calls, isApplication: true };
   }
 
   openChannel(name: string): EventTarget {
@@ -65,7 +77,7 @@ export class ApplicationCopy implements Copy {
       return (await compiler) ? await this.#import(load) : Promise.reject(thrown);
     });
     try {
-      this.exports = await Promise.race([loading, this.#watchStart(started.signal)]);
+      this.exports = this.#withFetch(await Promise.race([loading, this.#watchStart(started.signal)]));
     } catch (thrown) {
       throw loadFailure(`the application did not start in ${this.region}`, thrown);
     } finally {
@@ -75,22 +87,31 @@ export class ApplicationCopy implements Copy {
     }
   }
 
-  async #import(load: () => Promise<unknown>): Promise<unknown> {
-    const { host, route, task } = this.#parts;
-    const calls: Task["calls"] = {
-      started: () => {
-        this.#callsInFlight += 1;
-      },
-      ended: (call) => {
-        this.#callsInFlight -= 1;
-        task.calls.ended(call);
-      },
+  /** A main module rarely exports its handler. */
+  #withFetch(exports: unknown): unknown {
+    const { handler } = this;
+    const own = Object(exports);
+    if (handler === undefined || "fetch" in own || ![null, Object.prototype].includes(Object.getPrototypeOf(own))) {
+      return exports;
+    }
+    const fetch = async (request: Request): Promise<Response> => {
+      const { promise: completed, resolve } = Promise.withResolvers<void>();
+      try {
+        return await handler(request, { remoteAddr: { transport: "tcp", hostname: "127.0.0.1", port: 0 }, completed });
+      } finally {
+        resolve();
+      }
     };
+    return Object.create(own, { fetch: { value: fetch } });
+  }
+
+  async #import(load: () => Promise<unknown>): Promise<unknown> {
+    const { host, route } = this.#parts;
     await host.waits?.resume();
     return await importCopy((query) => {
       this.query = query;
       const own = { ...route, listenerReleased: () => this.released("listenQueue") };
-      return HANDLE_ROUTER.run(own, () => host.run({ ...task, calls, isApplication: true }, load, this));
+      return HANDLE_ROUTER.run(own, () => host.run(this.#task, load, this));
     });
   }
 
@@ -100,7 +121,8 @@ export class ApplicationCopy implements Copy {
     const [deadlineMs, realDeadlineMs] = [clock.nowMs() + COPY_START_MS_MAX, realTime.nowMs() + COPY_START_REAL_MS_MIN];
     while (clock.nowMs() < deadlineMs || realTime.nowMs() < realDeadlineMs) {
       this.#wasActive = false;
-      await host.serve(() => clock.sleepUntil(clock.nowMs() + COPY_IDLE_MS, started));
+      await clock.sleepUntil(clock.nowMs() + COPY_IDLE_MS, started);
+      await host.waits?.resume(this.#task);
       if (started.aborted) {
         return;
       }
@@ -111,7 +133,7 @@ export class ApplicationCopy implements Copy {
     const after = this.#lastEndless === undefined ? "" : `, after ${this.#lastEndless}`;
     throw new KvorumError(
       "invalid_config",
-      `a top-level await had not ended within ${formatDuration(COPY_START_MS_MAX)}${after}; import the modules that have the application's functions instead of one that awaits a server or a loop`,
+      `a top-level await had not ended within ${formatDuration(COPY_START_MS_MAX)}${after}; start that module without awaiting it, and return one with functions: application: () => { import("./main.ts"); return import("./db.ts"); }`,
     );
   }
 }

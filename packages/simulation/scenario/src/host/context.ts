@@ -26,6 +26,8 @@ export interface Copy {
   /** The query in the URLs of its modules. */
   readonly query: string;
   readonly isStarting: boolean;
+  /** The first that it passed to Deno.serve. */
+  handler: ((request: Request, info: object) => Response | Promise<Response>) | undefined;
   /** For a promise that never resolves, such as a server's end. It resolves only if the start of the copy waits for it. */
   released(what: string): Promise<void>;
   openChannel(name: string): EventTarget;

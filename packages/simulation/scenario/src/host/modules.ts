@@ -26,19 +26,25 @@ const COMPILER_CODES: readonly unknown[] = [
 
 /** The modules that the script has imported, directly or not. A package has no query. */
 const queriesByUrl = new Map<string, string | undefined>();
-/** The import statements of the modules that were requested since the last call of findLoadingModules(). */
+/** The import statements of the modules that were requested since the last call of awaitRequestedModules(). */
 const requested = new Set<string>();
 /** Also those of kvorum and of the runtime. */
 const resolvedUrls = new Set<string>();
 let scriptQuery = "";
 /** Not in the async context: Deno resolves nested imports in that of an earlier import. */
 let startingQuery: string | undefined;
+let hasPackages = false;
 let evaluations = 0;
 let hooks: ModuleHooks | undefined;
 let hasCompiler = IS_DENO;
 
 /** The user's files that the latest script imports itself, and those that its `application` names. */
 export const importedFiles = { byScript: new Set<string>(), asApplication: new Set<string>() } as const;
+
+/** Whether a script has loaded a package, whose state, such as a pool of random bytes, a later run in this thread would inherit. */
+export function hasLoadedPackages(): boolean {
+  return hasPackages;
+}
 
 /** `kvorum` and its subpaths resolve to the running command's own, so the file needs no local installation. */
 export async function importScriptModule(file: string): Promise<unknown> {
@@ -99,12 +105,12 @@ export async function addCompilerFor(thrown: unknown): Promise<boolean> {
   return true;
 }
 
-/** Resolves when the modules of every import() so far have been read and have begun to run; undefined if there is none. */
-export function findLoadingModules(): Promise<void> | undefined {
-  return requested.size === 0 ? undefined : awaitRequested();
+export function hasRequestedModules(): boolean {
+  return requested.size > 0;
 }
 
-async function awaitRequested(): Promise<void> {
+/** Resolves when the modules of every import() so far have been read and have begun to run. */
+export async function awaitRequestedModules(): Promise<void> {
   while (requested.size > 0) {
     // The missing export fails this import once all modules are read. Importing them would also wait for their top-level awaits,
     // which may need virtual time.
@@ -148,6 +154,7 @@ const resolve: ResolveHookSync = (specifier, context, next) => {
     return outsideScript(() => next(specifier, context));
   }
   const found = outsideScript(() => resolveForScript(specifier, context, next));
+  hasPackages ||= !(isUsers(found.url) || found.url.startsWith(KVORUM_SOURCES) || found.url.startsWith("node:"));
   if (conditions.includes("require")) {
     return found;
   }
@@ -161,7 +168,9 @@ const resolve: ResolveHookSync = (specifier, context, next) => {
     importedFiles[query === scriptQuery ? "byScript" : "asApplication"].add(fileURLToPath(found.url));
   }
   resolvedUrls.add(url);
-  requested.add(`import ${JSON.stringify(url)} with ${JSON.stringify(importAttributes ?? {})};`);
+  // Deno does not pass the attributes of an import().
+  const attributes = { ...(found.url.endsWith(".json") && { type: "json" }), ...importAttributes };
+  requested.add(`import ${JSON.stringify(url)} with ${JSON.stringify(attributes)};`);
   if (!/^(?:file|https?):/.test(url) || url.startsWith(KVORUM_SOURCES)) {
     return url === found.url ? found : { url };
   }

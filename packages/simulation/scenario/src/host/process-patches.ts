@@ -43,10 +43,18 @@ function patchServers(deno: object | undefined): void {
     name: string,
     idle: (copy: Copy, self: unknown, values: readonly unknown[]) => unknown,
   ): void =>
-    inScript(target, name, ({ copy, task }, { self, values, real }) =>
-      copy !== undefined && task.isApplication ? idle(copy, self, values) : outsideScript(real),
-    );
-  replace(deno, "serve", (copy, _, [options]) => {
+    inScript(target, name, ({ copy, task, environment }, { self, values, real }) => {
+      if (copy !== undefined && task.isApplication) {
+        return idle(copy, self, values);
+      }
+      // A library such as supertest starts one for each request, and continues in its events.
+      if (task.discard !== undefined) {
+        environment.waits?.noteUntracked("a server on a real port");
+      }
+      return outsideScript(real);
+    });
+  replace(deno, "serve", (copy, _, [options, second]) => {
+    copy.handler ??= [options, second, Object(options).handler].find((given) => typeof given === "function");
     const server = { ...idleListener(options), finished: copy.released("Deno.serve"), shutdown: async () => {} };
     Object(options).onListen?.(server.addr);
     return server;

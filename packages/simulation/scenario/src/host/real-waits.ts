@@ -10,13 +10,14 @@ import { realTime } from "@kvorum/runtime";
 import { outsideScript, scriptContext } from "./context.ts";
 import { capturePlace } from "./describe-exception.ts";
 import { REAL_WAIT_MS_MAX } from "./limits.ts";
-import { findLoadingModules } from "./modules.ts";
+import { awaitRequestedModules, hasRequestedModules } from "./modules.ts";
 import { exceptionText, type RealWait, type Task } from "./task.ts";
 
 interface Step {
   /** Absent if the result is known. */
   readonly work?: { readonly settled: Promise<unknown>; readonly onTimeout: () => void };
   readonly deliver: () => void;
+  readonly task?: Task | undefined;
 }
 
 export class RealWaits implements RealWorkTracker {
@@ -29,6 +30,7 @@ export class RealWaits implements RealWorkTracker {
   readonly outside = outsideScript;
   readonly #steps: Step[] = [];
   readonly #untracked = new WeakMap<Task, RealWait>();
+  readonly #resumedAtMs = new WeakMap<Task, number>();
   readonly #timeoutMs: number;
   #run: { readonly clock: ClusterClock; readonly ended: AbortSignal } | undefined;
   #isStepping = false;
@@ -47,8 +49,8 @@ export class RealWaits implements RealWorkTracker {
   }
 
   /** Resolves in a step of its own. */
-  resume(): Promise<void> {
-    return new Promise((deliver) => this.#add({ deliver }));
+  resume(task: Task | undefined = scriptContext.getStore()?.task): Promise<void> {
+    return new Promise((deliver) => this.#add({ deliver, task }));
   }
 
   track<T>({ name, isRemote }: RealWork, result: Promise<T>): Promise<T> {
@@ -67,7 +69,7 @@ export class RealWaits implements RealWorkTracker {
     if (isRemote) {
       this.remote.add(findPlace() ?? "an unknown line");
     }
-    return new Promise((resolve) => this.#add({ work, deliver: () => resolve(result) }));
+    return new Promise((resolve) => this.#add({ work, task, deliver: () => resolve(result) }));
   }
 
   noteUntracked(name: string): void {
@@ -82,9 +84,12 @@ export class RealWaits implements RealWorkTracker {
     if (this.#run === undefined || this.#isInStep || task === undefined) {
       return;
     }
-    const known = this.#untracked.get(task);
-    const text = known?.text ?? "it waited for something outside the cluster";
-    this.#report(task, { place: known?.place ?? findPlace(), text });
+    // Deno settles the import() of a module with a top-level await just after the step that ends it. No time has passed then.
+    if (this.#resumedAtMs.get(task) !== this.#run.clock.nowMs() || this.#untracked.has(task)) {
+      const known = this.#untracked.get(task);
+      const text = known?.text ?? "it waited for something outside the cluster";
+      this.#report(task, { place: known?.place ?? findPlace(), text });
+    }
     // What follows belongs to the same wait.
     this.#isInStep = true;
     realTime.nextTick?.(() => {
@@ -117,7 +122,7 @@ export class RealWaits implements RealWorkTracker {
 
   async #takeSteps(): Promise<void> {
     while (this.#steps.length > 0) {
-      for (const { work, deliver } of this.#steps.splice(0)) {
+      for (const { work, deliver, task } of this.#steps.splice(0)) {
         if (work !== undefined && !this.#hasTimedOut && !(await this.#endsInTime(work.settled))) {
           this.#hasTimedOut = true;
           work.onTimeout();
@@ -127,16 +132,25 @@ export class RealWaits implements RealWorkTracker {
         realTime.setImmediate(() => {});
         realTime.setImmediate(() => {
           this.#isInStep = true;
+          if (task !== undefined && this.#run !== undefined) {
+            this.#resumedAtMs.set(task, this.#run.clock.nowMs());
+          }
           deliver();
         });
         await new Promise((resolve) =>
           realTime.setImmediate(() => {
-            const loading = findLoadingModules();
-            this.#isInStep = loading !== undefined;
-            resolve(loading);
+            this.#isInStep = hasRequestedModules();
+            resolve(this.#isInStep && awaitRequestedModules());
           }),
         );
         this.#isInStep = false;
+      }
+      if (this.#steps.length === 0 && "deno" in process.versions) {
+        // The code after such an import() may import another module.
+        await new Promise((resolve) => realTime.setImmediate(resolve));
+        if (hasRequestedModules()) {
+          this.#steps.push({ deliver: () => {} });
+        }
       }
     }
     this.#isStepping = false;

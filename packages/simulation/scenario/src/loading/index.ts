@@ -1,2 +1,3 @@
+export { hasLoadedPackages } from "../host/modules.ts";
 export { type LoadedScenario, loadScenarioFile, reloaded, shownPath, withSettings } from "./load-scenario-file.ts";
 export { requireCapabilities } from "./require-capabilities.ts";
