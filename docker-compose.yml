@@ -40,6 +40,15 @@ x-environment: &environment
   # Set on each datacenter, so that the emulated latencies survive a restart.
   KVORUM_WAN: ${KVORUM_WAN:-true}
   KVORUM_SEED: ${KVORUM_SEED:-1}
+  # Advertised to clients on this machine. They must match the `ports` below; --port-offset moves both.
+  KVORUM_PUBLISHED_PORTS: >-
+    us-east4-a=7410/8410,
+    us-east4-b=7411/8411,
+    us-east4-c=7412/8412,
+    europe-west3-a=7420/8420,
+    europe-west3-b=7421/8421,
+    asia-southeast1-a=7430/8430,
+    asia-southeast1-b=7431/8431
 
 services:
   us-east4-a:

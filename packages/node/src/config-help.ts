@@ -14,6 +14,8 @@ export const SETTING_DESCRIPTIONS: Readonly<Record<keyof z.input<typeof settings
   sharedHttpPort: "Additional HTTP port that the nodes of one region share on one machine (Linux only).",
   peers:
     "Addresses of all datacenters, including this one. By default each is reached by its name, on this node's ports.",
+  publishedPorts:
+    "The ports that one machine maps to the datacenters, as in `a=7410/8410,b=7411/8411` (gRPC/HTTP). A client that dials such a port is given these instead of `peers`. They must differ from the ports that the nodes listen on. `kvorum compose` sets it.",
   seed: "Random seed for the emulated WAN and election timeouts.",
   adversaryBoundMs: "Start with the adversary on: eventual reads miss writes that are more recent than this.",
   wanEnabled: "Emulate the topology's latency on all links (default: false).",

@@ -1,12 +1,16 @@
 // kvorum status: roles and replication lag; once, or until Ctrl-C.
 
 import {
+  advertisesOtherAddresses,
   type ClusterRecord,
-  type DatacenterRecord,
+  type ClusterStatus,
+  ComposeSite,
+  datacentersAt,
   grpcAddressOf,
   httpUrlOf,
   type KvConnectUrls,
   kvConnectUrlsOf,
+  mappedTargetOf,
   mustFindCluster,
   nameOfCluster,
   readSituation,
@@ -17,7 +21,6 @@ import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand, runInterruptible } from "../frame/run-command.ts";
 import { CliCommand } from "../input/options.ts";
-import type { Paint } from "../output/paint.ts";
 import { formatTable } from "../output/table.ts";
 import { statusDocument } from "../status/status-document.ts";
 import { formatStatus } from "../status/status-text.ts";
@@ -27,6 +30,10 @@ const COLUMNS: readonly Column[] = [
   { title: "openKv", align: "left" },
   { title: "KV Connect", align: "left" },
 ];
+
+const MAPPING_NOTE = `The nodes do not advertise their published ports, so openKv needs these lists to survive the loss of a container.
+To make one address enough, print the file again with kvorum compose, and start it with --build.
+`;
 
 interface StatusOptions extends OutputOptions {
   readonly cluster?: string;
@@ -48,6 +55,15 @@ async function status(context: CliContext, options: StatusOptions): Promise<Comm
   const record = mustFindCluster(context.directory, options.cluster);
   const situation = await readSituation(record, options.cluster);
   const kvConnect = kvConnectUrlsOf(record, situation.status.leader);
+  const isCompose = record.site instanceof ComposeSite;
+  const needsMapping = isCompose && (await advertisesOtherAddresses(record, situation.status));
+  const rows = record.topology.regions.map(({ region }) => [
+    region,
+    needsMapping ? mappedTargetOf(record, region) : addressIn(record, region, situation.status),
+    kvConnect[region]?.url ?? "",
+  ]);
+  // `kvorum up` prints these URLs, and Compose does not.
+  const notes = [isCompose ? eventualNote(record, kvConnect) : "", needsMapping ? MAPPING_NOTE : ""].join("");
   const { paint } = context;
   const addresses = record.datacenters.map((node) => [
     node.datacenter,
@@ -58,9 +74,10 @@ async function status(context: CliContext, options: StatusOptions): Promise<Comm
       ...statusDocument(situation),
       accessToken: record.accessToken,
       kvConnect,
+      openKv: Object.fromEntries(rows.map(([region, target]) => [region, target])),
       addresses: Object.fromEntries(addresses),
     },
-    text: `${formatStatus(situation, paint)}\n${formatAddresses(record, kvConnect, paint)}\n${paint.faint(nameOfCluster(record))}\n`,
+    text: `${formatStatus(situation, paint)}\n${formatTable(COLUMNS, rows, paint)}\n${notes}${paint.faint(nameOfCluster(record))}\n`,
   };
 }
 
@@ -78,15 +95,14 @@ async function runWatch(context: CliContext, options: StatusOptions): Promise<vo
   });
 }
 
-/** A client finds all datacenters from any of them. */
-function formatAddresses(record: ClusterRecord, urls: KvConnectUrls, paint: Paint): string {
-  const rows = record.topology.regions.map(({ region }) => {
-    const first = record.datacenters.find((node) => node.region === region);
-    return [region, first === undefined ? "" : addressOf(first), urls[region]?.url ?? ""];
-  });
-  return formatTable(COLUMNS, rows, paint);
+/** A client finds all datacenters from any one that responds. */
+function addressIn(record: ClusterRecord, region: string, { datacenters }: ClusterStatus): string {
+  const responding = datacenters.find((it) => it.region === region && it.node !== null);
+  const [node] = datacentersAt(record, responding?.datacenter ?? region);
+  return node === undefined ? "" : `${speaksTls(node) ? "kvorums://" : ""}${grpcAddressOf(node)}`;
 }
 
-function addressOf(node: DatacenterRecord): string {
-  return `${speaksTls(node) ? "kvorums://" : ""}${grpcAddressOf(node)}`;
+function eventualNote({ topology }: ClusterRecord, urls: KvConnectUrls): string {
+  const example = urls[topology.regions.at(-1)?.region ?? topology.primaryRegion]?.eventualUrl;
+  return `For local eventual reads, Deno opens the URL with /eventual: ${example}\n`;
 }

@@ -56,8 +56,8 @@ export interface KvConnectOptions {
   readonly openClientLink: (region: Region) => ClientLink;
   /** Valid client regions, for error messages. */
   readonly clientRegions: () => readonly Region[];
-  /** host:port of each datacenter's gRPC, for kvorum's own client. */
-  readonly grpcAddresses: () => readonly string[];
+  /** host:port of each datacenter's gRPC, for kvorum's own client that made a request to `origin`. */
+  readonly grpcAddresses: (origin: string) => readonly string[];
   /** This node's wall clock, ms since 1970. */
   readonly wallNowMs: () => number;
 }
@@ -215,7 +215,7 @@ export class KvConnect {
       target.database === EPHEMERAL_DATABASE_PREFIX ? this.#ephemeral.nameFor(sessionOf(request)) : target.database;
     this.#touchIfEphemeral(database, caller);
     if (requestsEndpoints(request)) {
-      return endpointsReply({ ...target, database }, this.#options.grpcAddresses(), request);
+      return endpointsReply({ ...target, database }, this.#options.grpcAddresses(originOf(request)), request);
     }
     const databaseId = this.#databaseIdOf(database);
     const nameShown = this.#tokens.nameShown(authorizationOf(request));

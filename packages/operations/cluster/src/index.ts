@@ -92,6 +92,7 @@ export { describeRecord, readClusterStatus } from "./live/cluster-status.ts";
 export { COMPOSE_CLUSTER, findComposeLeftover, readComposeCluster } from "./live/containers/compose-cluster.ts";
 export { COMPOSE_FILE_NAME, composeFileOf, PORT_OFFSET_MAX } from "./live/containers/compose-file.ts";
 export { attachmentsOf, ComposeSite, EMPTY_DATA } from "./live/containers/compose-site.ts";
+export { advertisesOtherAddresses, mappedTargetOf } from "./live/containers/compose-targets.ts";
 export { addDatacenter, removeDatacenter } from "./live/datacenter-commands.ts";
 export { LiveOperator } from "./live/failover/live-operator.ts";
 export { findRunningClusters, mustFindCluster } from "./live/find-cluster.ts";

@@ -73,7 +73,7 @@ export function createKvService(options: KvServiceOptions): HandlersOf<KvService
     Watch: (call) => openStream(call, () => void new WatchStream(call, callerOf(call), intake).run()),
     Discover: unary(async (_request, call) => {
       await roundTripTo(callerOf(call));
-      return clusterViewToMessage(services.discover());
+      return clusterViewToMessage(services.discover(call.getHost()));
     }),
     Ping: unary(async (_request, call) => {
       await roundTripTo(callerOf(call));

@@ -12,8 +12,8 @@ export interface NodeIdentity {
 
 export interface NodeServices {
   readonly gateway: Gateway;
-  /** This node's current view of the cluster. */
-  readonly discover: () => ClusterView;
+  /** This node's current view of the cluster, for a client that dialed `authority` (host:port). */
+  readonly discover: (authority?: string) => ClusterView;
   /** For Ping. A node that is catching up accepts operations too, and forwards them. */
   readonly acceptsOperations: () => boolean;
   /** Whether a load balancer should route clients to this node, for the health service. */

@@ -1,7 +1,7 @@
 // The Compose file of a topology. The repository's docker-compose.yml is that of `deploy`; compose-model.ts reads such a file.
 import { createHash } from "node:crypto";
-import { KvorumError } from "@kvorum/base";
-import { datacentersOf, findNamedTopology, type Topology } from "@kvorum/wan";
+import { KvorumError, parseDatacenterId } from "@kvorum/base";
+import { datacentersOf, findNamedTopology, regionOf, type Topology } from "@kvorum/wan";
 import { TOPOLOGY_DEFAULT } from "../../topology/load-topology.ts";
 
 export interface ComposeFileOptions {
@@ -15,6 +15,11 @@ export interface ComposeFileOptions {
 
 /** The name under which the manual saves the file. Compose does not load it by itself, so it cannot hide the application's own. */
 export const COMPOSE_FILE_NAME = "compose.kvorum.yaml";
+/**
+ * The file names no project, so that each checkout has its own. It therefore shares the project with the application's file, whose
+ * containers `up` and `run` would call orphans, and advise to remove.
+ */
+export const IGNORE_ORPHANS = "COMPOSE_IGNORE_ORPHANS=1";
 /** Where the service `scenario` has the project's ./reports. */
 export const REPORTS_MOUNT = "/work/reports";
 /** Keeps the published ports of a few hundred regions below 65535. */
@@ -51,8 +56,11 @@ export function composeFileOf(topology: Topology, { named, buildContext, portOff
   const reference = findNamedTopology(named) === undefined ? JSON.stringify(topology) : named;
   const keys = (names: readonly string[]): string => names.map((name) => `  ${name}:\n`).join("");
   const settings = { wan, hasProfile: isOwn, volumeSuffix, portOffset };
+  const published = [...portOffsetsOf(topology, portOffset)]
+    .map(([name, offset]) => `    ${name}=${CONTAINER_PORTS.grpcPort + offset}/${CONTAINER_PORTS.httpPort + offset}`)
+    .join(",\n");
   return `${headerOf(topology, { isOwn, portOffset })}
-${sharedSettings({ reference, buildContext })}services:
+${sharedSettings({ reference, buildContext, published })}services:
 ${datacenterServices(topology, settings)}
 ${otherServices(settings)}# A region's datacenters share a network, and all datacenters share \`${wan}\`. Docker resolves names in the order of the
 # network names: as long as \`${wan}\` sorts last, siblings communicate inside their region, and keep doing so when \`kvorum
@@ -67,7 +75,7 @@ function headerOf(
   { name }: Topology,
   { isOwn, portOffset }: { readonly isOwn: boolean; readonly portOffset: number },
 ): string {
-  const compose = isOwn ? "docker compose" : `docker compose -f ${COMPOSE_FILE_NAME}`;
+  const compose = isOwn ? "docker compose" : `${IGNORE_ORPHANS} docker compose -f ${COMPOSE_FILE_NAME}`;
   const portsOf = (region: number): string =>
     Object.values(CONTAINER_PORTS)
       .map((port) => port + portOffset + region * PORTS_PER_REGION)
@@ -103,27 +111,35 @@ function digestOf({ primaryRegion, regions }: Topology): string {
     .slice(0, 8);
 }
 
-function datacenterServices(
-  { regions }: Topology,
-  { wan, hasProfile, volumeSuffix, portOffset }: ServiceSettings,
-): string {
-  const services: string[] = [];
+/** By datacenter: what is added to CONTAINER_PORTS to get its published ports. */
+export function portOffsetsOf({ regions }: Topology, portOffset: number): ReadonlyMap<string, number> {
+  const offsets = new Map<string, number>();
   let firstOffset = portOffset + PORTS_PER_REGION;
-  for (const { region, datacenters } of regions) {
+  for (const { datacenters } of regions) {
     for (const [i, datacenter] of datacenters.entries()) {
-      const lines = [
-        ...(services.length === 0 ? ["<<: *container", "build: *build"] : ["<<: *datacenter"]),
-        ...(hasProfile ? ["profiles: [deploy]"] : []),
-        `environment: { <<: *environment, KVORUM_DATACENTER: ${datacenter} }`,
-        `networks: [${region}, ${wan}]`,
-        // In the short form, Compose would read a name of one letter as a Windows drive.
-        `volumes: [{ type: volume, source: ${datacenter}${volumeSuffix}, target: /data }]`,
-        `ports: ${publishedPorts(firstOffset + i)}`,
-      ];
-      services.push(`  ${datacenter}:\n${lines.map((line) => `    ${line}\n`).join("")}`);
+      offsets.set(datacenter, firstOffset + i);
     }
     firstOffset += PORTS_PER_REGION * Math.ceil(datacenters.length / PORTS_PER_REGION);
   }
+  return offsets;
+}
+
+function datacenterServices(
+  topology: Topology,
+  { wan, hasProfile, volumeSuffix, portOffset }: ServiceSettings,
+): string {
+  const services = [...portOffsetsOf(topology, portOffset)].map(([datacenter, offset], i) => {
+    const lines = [
+      ...(i === 0 ? ["<<: *container", "build: *build"] : ["<<: *datacenter"]),
+      ...(hasProfile ? ["profiles: [deploy]"] : []),
+      `environment: { <<: *environment, KVORUM_DATACENTER: ${datacenter} }`,
+      `networks: [${regionOf(topology, parseDatacenterId(datacenter))}, ${wan}]`,
+      // In the short form, Compose would read a name of one letter as a Windows drive.
+      `volumes: [{ type: volume, source: ${datacenter}${volumeSuffix}, target: /data }]`,
+      `ports: ${publishedPorts(offset)}`,
+    ];
+    return `  ${datacenter}:\n${lines.map((line) => `    ${line}\n`).join("")}`;
+  });
   return services.join("");
 }
 
@@ -137,7 +153,11 @@ function quoted(text: string): string {
   return /^[\w.,/-]+$/.test(text) ? text : `'${text.replace(/['$]/g, "$&$&")}'`;
 }
 
-function sharedSettings({ reference, buildContext }: Record<"reference" | "buildContext", string>): string {
+function sharedSettings({
+  reference,
+  buildContext,
+  published,
+}: Record<"published" | "reference" | "buildContext", string>): string {
   return `x-container: &container
   image: kvorum:\${KVORUM_VERSION:-dev}
   init: true
@@ -168,6 +188,9 @@ x-environment: &environment
   # Set on each datacenter, so that the emulated latencies survive a restart.
   KVORUM_WAN: \${KVORUM_WAN:-true}
   KVORUM_SEED: \${KVORUM_SEED:-1}
+  # Advertised to clients on this machine. They must match the \`ports\` below; --port-offset moves both.
+  KVORUM_PUBLISHED_PORTS: >-
+${published}
 
 `;
 }
