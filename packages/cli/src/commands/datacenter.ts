@@ -17,6 +17,7 @@ import { requireLeader } from "../advice/advise.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { CliCommand } from "../input/options.ts";
+import { regionCodeOf } from "../input/region-argument.ts";
 
 interface DatacenterOptions extends OutputOptions {
   readonly cluster?: string;
@@ -55,7 +56,11 @@ function createAddCommand(context: CliContext): CliCommand {
         const datacenter = parseDatacenterId(name);
         const { isVoter } = await addDatacenter(
           record,
-          { datacenter, region: options.region, asVoter: options.voter ?? false },
+          {
+            datacenter,
+            region: options.region && regionCodeOf(record.topology, options.region),
+            asVoter: options.voter ?? false,
+          },
           run,
         );
         return describe(record.site.reread(record), datacenter, isVoter ? "votes" : "learns");

@@ -8,7 +8,7 @@ import { formatFailover } from "../branch/failover-text.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { CliCommand } from "../input/options.ts";
-import { mustBeRegion } from "../input/region-argument.ts";
+import { mustBeRegion, regionCodeOf } from "../input/region-argument.ts";
 
 interface FailoverOptions extends OutputOptions {
   readonly cluster?: string;
@@ -41,7 +41,7 @@ async function failover(context: CliContext, options: FailoverOptions, signal: A
   }
   const record = mustFindCluster(context.directory, options.cluster);
   const to = mustBeRegion(
-    options.to,
+    regionCodeOf(record.topology, options.to),
     record.topology.regions.map(({ region }) => region),
   );
   await using cluster = new LiveCluster(record);

@@ -5,6 +5,7 @@ import type { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { CliCommand } from "../input/options.ts";
+import { regionCodeOf, resolveFaultPlace } from "../input/region-argument.ts";
 import { createLinkFaultCommands } from "./link-faults.ts";
 import { createProcessFaultCommands } from "./process-faults.ts";
 
@@ -23,7 +24,7 @@ export function createFaultCommand(context: CliContext): Command {
     .examples(
       "kvorum fault partition asia-southeast1",
       "kvorum fault slow us-east4 europe-west3 --rtt 400",
-      "kvorum fault kill us-east4-a",
+      "kvorum fault kill leader",
       "kvorum fault heal",
     );
   const commands = [createLinkFaultCommands, createProcessFaultCommands, createNetworkFaultCommands];
@@ -41,9 +42,11 @@ function createNetworkFaultCommands(context: CliContext): readonly Command[] {
       .argument("<place>", "region or datacenter")
       .sharedOptions("cluster", "json")
       .examples(`kvorum fault ${kind} asia-southeast1 --cluster compose`)
-      .action((place: string, options: NetworkFaultOptions) =>
+      .action((name: string, options: NetworkFaultOptions) =>
         runCommand(context, options, async () => {
           const record = mustFindCluster(context.directory, options.cluster);
+          const place =
+            kind === "reconnect" ? regionCodeOf(record.topology, name) : await resolveFaultPlace(record, name);
           const action = { kind: "disconnect", a: place, isConnected: kind === "reconnect" } as const;
           await using cluster = new LiveCluster(record);
           await cluster.inflict(action);

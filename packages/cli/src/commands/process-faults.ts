@@ -21,6 +21,7 @@ import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand, runInterruptible } from "../frame/run-command.ts";
 import { durationMsBetween } from "../input/duration-argument.ts";
 import { CliCommand } from "../input/options.ts";
+import { regionCodeOf, resolveFaultPlace } from "../input/region-argument.ts";
 
 interface ProcessFaultOptions extends OutputOptions {
   readonly cluster?: string;
@@ -67,7 +68,10 @@ export function createProcessFaultCommands(context: CliContext): readonly CliCom
   const commands = PROCESS_FAULTS.map((fault) =>
     new CliCommand(fault.kind)
       .description(fault.description)
-      .argument("<place>", "a datacenter, such as us-east4-a, or a region for all of its datacenters")
+      .argument(
+        "<place>",
+        `a datacenter, such as us-east4-a${fault.kind === "resume" ? "" : " or `leader`"}, or a region for all of its datacenters`,
+      )
       .examples(`kvorum fault ${fault.kind} us-east4-a`, `kvorum fault ${fault.kind} us-east4`)
       .action(async (name: string, options: ProcessFaultOptions) => {
         await runInterruptible(context, { ...options, printsErrorIfInterrupted: true }, ({ signal }) =>
@@ -95,10 +99,12 @@ interface Wanted {
 async function inject(
   context: CliContext,
   { kind, needsProcess }: ProcessFault,
-  { name, options, signal }: Wanted,
+  { name: given, options, signal }: Wanted,
 ): Promise<CommandReport> {
   const record = mustFindCluster(context.directory, options.cluster);
   const forMs = kind === "pause" ? pauseMsOf(record, options) : undefined;
+  // A paused node is no longer the leader.
+  const name = kind === "resume" ? regionCodeOf(record.topology, given) : await resolveFaultPlace(record, given);
   const before = await processesAt(record, name);
   const targets = needsProcess ? before.filter(({ process }) => process !== "gone") : before;
   if (targets.length === 0) {
@@ -167,7 +173,7 @@ function createSlowDiskCommand(context: CliContext): CliCommand {
     .action((name: string, options: ProcessFaultOptions & { readonly flushMs: number }) =>
       runCommand(context, options, async () => {
         const record = mustFindCluster(context.directory, options.cluster);
-        const { datacenter } = mustFindDatacenter(record, name);
+        const { datacenter } = mustFindDatacenter(record, await resolveFaultPlace(record, name));
         const action: FaultAction = { kind: "slow-disk", datacenters: [datacenter], flushMs: options.flushMs };
         await using cluster = new LiveCluster(record);
         await cluster.inflict(action);

@@ -28,6 +28,7 @@ import type { CliContext } from "../frame/cli-context.ts";
 import { EXIT_INTERRUPTED, type Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, reportError, writeReport } from "../frame/run-command.ts";
 import { loadTopologyOption } from "../frame/topology-option.ts";
+import { regionCodeOf } from "../input/region-argument.ts";
 import { ACTIONS_PATH, type BaselineOptions, loadBaseline, searchProject } from "../races/report-races.ts";
 import { ConsoleRaces } from "./console-races.ts";
 import { claimCopyPorts } from "./copy-ports.ts";
@@ -212,7 +213,7 @@ async function finishRecording(
 function selectRegions(topology: Topology, names: readonly string[] | undefined): readonly string[] {
   return names === undefined
     ? topology.regions.map(({ region }) => region)
-    : [...new Set(names)].map((name) => resolveClientRegion(topology, name));
+    : [...new Set(names.map((name) => resolveClientRegion(topology, regionCodeOf(topology, name))))];
 }
 
 /** Resolves with the exit code when all copies have exited, one has failed to start, the cluster is gone, or on Ctrl-C. */

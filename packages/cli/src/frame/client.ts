@@ -13,6 +13,7 @@ import { Kv, type KvProvenance, openSubmitter, type Submitter } from "@kvorum/sd
 import { resolveClientRegion } from "@kvorum/wan";
 import { type AdviceRequest, withAdvice } from "../advice/advise.ts";
 import type { ConsistencyOptions } from "../input/consistency-options.ts";
+import { regionCodeOf } from "../input/region-argument.ts";
 import type { CliContext } from "./cli-context.ts";
 
 export interface ClientOptions {
@@ -148,7 +149,7 @@ export async function connect(
 }
 
 function regionFrom({ topology }: ClusterRecord, { region }: Pick<ClientOptions, "region">): Region {
-  return region === undefined ? topology.primaryRegion : resolveClientRegion(topology, region);
+  return region === undefined ? topology.primaryRegion : resolveClientRegion(topology, regionCodeOf(topology, region));
 }
 
 async function addressesOf(record: ClusterRecord): Promise<readonly string[]> {

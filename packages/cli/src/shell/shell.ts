@@ -124,7 +124,7 @@ export class Shell {
   async #runDot(context: CliContext, [name, ...words]: readonly string[]): Promise<void> {
     switch (name) {
       case ".region":
-        await this.#moveTo(words[0]);
+        await this.#moveTo(words.join(" ") || undefined);
         break;
       case ".consistency":
         this.#place = withConsistency(this.#place, words);

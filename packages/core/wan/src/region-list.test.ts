@@ -69,6 +69,8 @@ test.for([
   ["N. Virginia, Amsterdam, Washington State", "us-east4 europe-west4 westus2"],
   ["eu-west-1, Washington DC", "eu-west-1 us-east-1"],
   ["AWS Tokyo, aws:us-east-1, Azure East US", "ap-northeast-1 us-east-1 eastus"],
+  ["United States (N. Virginia), United States (Ohio)", "us-east-1 us-east-2"],
+  ["United States (N. California) us-west-1 United States (Oregon)", "us-west-1 us-west-2"],
   ["US East (Ohio) us-east-2, Europe Ireland", "us-east-2 eu-west-1"],
   ["US_EAST_1, eu west 1", "us-east-1 eu-west-1"],
   ["us east 1, europe-west1", "us-east1 europe-west1"],

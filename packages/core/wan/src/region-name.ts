@@ -5,7 +5,7 @@ import { CLOUD_REGIONS, findCloud, PLACES } from "./region-places.ts";
 
 /** The form of AWS's display names, such as "Asia Pacific (Seoul)", as a slug. */
 const AWS_NAME =
-  /^((?:us|africa|asia-pacific|canada|europe|eu|israel|mexico|middle-east|south-america)(?:-east|-west)?)-(.+)$/;
+  /^((?:us|united-states|africa|asia-pacific|canada|europe|eu|israel|mexico|middle-east|south-america)(?:-east|-west)?)-(.+)$/;
 const CLOUD_PREFIX = /^\s*(aws|azure|gcp|google(?: cloud)?)[\s:/]+/i;
 
 /** What the clouds and their users call a place, where that differs from kvorum's name. */
