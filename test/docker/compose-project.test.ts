@@ -88,6 +88,36 @@ test("compose: a project that Compose rejects is not replaced by kvorum's own", 
   });
 });
 
+test("compose: commands that only read find the cluster, and the others name the option", async () => {
+  expect(await mustRun(running, "kvorum status")).toMatch(/^eastus +127.0.0.1:18410 .*19410\/eastus\/eventual$/ms);
+  await mustRun(running, "kvorum database list --region 'East US'");
+  for (const command of [`set '["a"]' 1`, "leader --to a"]) {
+    expect(await shell(running, `kvorum ${command}`)).toEqual({
+      exitCode: 3,
+      output: expect.stringContaining("to use it: --cluster compose"),
+    });
+  }
+});
+
+test("compose: doctor names a disconnected leader, and heal reconnects it", async () => {
+  await mustRun(running, "kvorum fault disconnect leader --cluster compose");
+  expect((await shell(running, "kvorum doctor --cluster compose")).output).toContain("a is disconnected");
+  expect(await mustRun(running, "kvorum fault heal Virginia --cluster compose")).toContain("a is reconnected");
+  expect((await shell(running, "kvorum doctor --cluster compose")).output).toContain("faults: none is active");
+});
+
+test("compose: for a file without the published ports, status maps the datacenters", { tags: ["full"] }, async () => {
+  const directory = await createProject(join(root, `${NAME}-earlier`), {
+    "one.yaml": TOPOLOGY.replace("[a]", "[a, b]"),
+  });
+  onTestFinished(async () => void (await mustRun(directory, `docker compose -f ${FILE} down -v -t 0`)));
+  await mustRun(
+    directory,
+    `kvorum compose --topology one.yaml --port-offset 11200 | sed s/KVORUM_PUBLISHED_PORTS/UNUSED/ > ${FILE}; docker compose -f ${FILE} up -d --wait`,
+  );
+  expect(await mustRun(directory, "kvorum status")).toMatch(/^eastus +a=127.0.0.1:18610,b=127.0.0.1:18611 /m);
+});
+
 test("compose: faults end with down, and the advice starts the cluster again", { tags: ["full"] }, async () => {
   const status = "kvorum status --cluster compose";
   expect(await mustRun(running, `kvorum fault partition eastus us-east4 --cluster compose; ${status}`)).toContain(

@@ -119,8 +119,7 @@ async function startCopy(project: UserProject, portOffset: number): Promise<() =
   const script = `docker inspect --format '{{.Id}} {{.State.Status}} {{.State.StartedAt}}' $(${compose} ps --all --quiet)
     kvorum export - --cluster compose 2> /dev/null | grep '"key"'; kvorum export - 2> /dev/null | grep '"key"'`;
   await project.mustRun(script, { directory });
-  // The user has exported COMPOSE_PROJECT_NAME only in the terminals of the first checkout.
-  return async () => (await project.run(`unset COMPOSE_PROJECT_NAME COMPOSE_FILE\n${script}`, { directory })).output;
+  return async () => (await project.run(script, { directory })).output;
 }
 
 /** Of the files in the checkout and the home directory, apart from IGNORED. */

@@ -40,7 +40,7 @@ export function composeCommandsOf(
 ): ComposeCommands {
   const [print, up] = commandsUnder(project, "Compose up a multi-region cluster").map(({ command }) => command);
   const [, command = "", saved = ""] = /^(.*) > (\S+)$/.exec(print ?? "") ?? [];
-  const [, usual = "", rest = ""] = /^(docker compose(?: -f \S+)?) (.*)/.exec(up ?? "") ?? [];
+  const [, usual = "", rest = ""] = /^((?:\w+=\w+ )?docker compose(?: -f \S+)?) (.*)/.exec(up ?? "") ?? [];
   const compose = {
     "no-file": usual,
     dotenv: usual,
@@ -63,22 +63,7 @@ export async function composeUp(project: UserProject, { print, compose, up }: Co
   const [, , status] = commandsUnder(project, "Compose up a multi-region cluster");
   const { command = "", sample = "" } = status ?? {};
   await project.mustRun(`${print}\n${up}`);
-  const first = await project.run(command);
-  if (first.exitCode !== 0 && project.environment.compose === "project-flag") {
-    const remedy = /export (COMPOSE_.*)/.exec(first.output)?.[0];
-    expect(remedy, first.output).toBeDefined();
-    const exported = await project.mustRun(`${remedy}; env | grep ^COMPOSE_`);
-    Object.assign(
-      project.variables,
-      Object.fromEntries(
-        exported
-          .trim()
-          .split("\n")
-          .map((line) => line.split("=")),
-      ),
-    );
-  }
-  const output = first.exitCode === 0 ? first.output : await project.mustRun(command);
+  const output = await project.mustRun(command);
   expect(output).toContain("2 of 2 datacenters up");
   // Longer ports widen the columns.
   const [wanted = "", found = ""] = [sample, output].map((text) => text.replace(/ +/g, " "));
@@ -114,9 +99,7 @@ export async function measureLag(project: UserProject): Promise<void> {
 }
 
 export async function useSdk(project: UserProject, address: string): Promise<void> {
-  const [, program = "", sample = ""] =
-    /```js\n(.*?)```\s+```\n(.*?)```/s.exec(sectionOf(project, "Use the SDK")) ?? [];
-  expect(sample).not.toBe("");
+  const { program, sample } = sdkSampleOf(project);
   (await project.open()).save("client.mjs", program.replace(/127\.0\.0\.1:\d+/, address));
   expectSample("node", sample, await project.mustRun("node client.mjs"));
 }
@@ -132,4 +115,12 @@ function sectionOf({ toolbox }: UserProject, heading: string): string {
       .split(/^## /m)
       .find((section) => section.startsWith(heading)) ?? ""
   );
+}
+
+/** The README's SDK program, and its output. */
+export function sdkSampleOf(project: UserProject): { readonly program: string; readonly sample: string } {
+  const [, program = "", sample = ""] =
+    /```js\n(.*?)```\s+```\n(.*?)```/s.exec(sectionOf(project, "Use the SDK")) ?? [];
+  expect(sample).not.toBe("");
+  return { program, sample };
 }

@@ -22,8 +22,6 @@ export class UserProject implements AsyncDisposable {
   /** The checkout, or a member of its workspace. */
   readonly directory: string;
   readonly user: { readonly uid: number; readonly gid: number };
-  /** Exported by the user. */
-  readonly variables: NodeJS.ProcessEnv = {};
   readonly #cleanup = new AsyncDisposableStack();
 
   constructor(environment: Environment, toolbox: Toolbox, index: number) {
@@ -96,7 +94,6 @@ export class UserProject implements AsyncDisposable {
       no_proxy: "127.0.0.1",
       // The image's tag. The other tests use kvorum:dev.
       KVORUM_VERSION: this.name,
-      ...this.variables,
     };
     return this.#cleanup.use(new Terminal(directory, { environment, user: this.user }));
   }

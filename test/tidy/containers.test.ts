@@ -63,6 +63,9 @@ test.for(["deploy", "local", "us-east-1,eu-west-1,ap-south-1,sa-east-1", "eastus
         record.site.project.wanNetwork,
       ]);
     }
+    expect(services[topology.regions[0]?.datacenters[0] ?? ""].environment.KVORUM_PUBLISHED_PORTS).toBe(
+      record.datacenters.map((it) => `${it.datacenter}=${it.grpcPort}/${it.httpPort}`).join(", "),
+    );
     const ports = record.datacenters.flatMap(({ grpcPort, httpPort }) => [grpcPort, httpPort]);
     expect(new Set(ports).size).toBe(ports.length);
   },

@@ -46,7 +46,7 @@ const DESCRIPTION =
 /** Each example has an excerpt of its output, which is indented so that it cannot be read as a command. */
 const USES = `Compose up a multi-region cluster, with the primary region first:
   $ kvorum compose --topology us-east-1,eu-west-1,ap-south-1,sa-east-1 > compose.kvorum.yaml
-  $ docker compose -f compose.kvorum.yaml up -d --build --wait
+  $ COMPOSE_IGNORE_ORPHANS=1 docker compose -f compose.kvorum.yaml up -d --build --wait
   $ kvorum status --cluster compose
     leader us-east-1-a · term 3 · epoch 0 · primary region us-east-1 · 9 of 9 datacenters up
 

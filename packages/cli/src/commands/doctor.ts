@@ -1,5 +1,5 @@
 // kvorum doctor: checks this machine and leftovers of earlier clusters, or diagnoses a running cluster.
-import { mustFindCluster } from "@kvorum/cluster";
+import { hasComposeCluster, mustFindCluster } from "@kvorum/cluster";
 import { clusterFindings, examineCluster, type Finding } from "@kvorum/cluster/doctor";
 import type { Command } from "commander";
 import { DOCTOR_CHECKS, tlsFileFindings } from "../doctor/checks.ts";
@@ -36,6 +36,10 @@ async function checkMachine(context: CliContext): Promise<readonly Finding[]> {
   const findings: Finding[] = [];
   for (const check of DOCTOR_CHECKS) {
     findings.push(await check(context));
+  }
+  if (hasComposeCluster(context.directory)) {
+    const remedy = "to check it: kvorum doctor --cluster compose";
+    findings.push({ name: "Compose cluster", verdict: "warning", detail: "found here, and not checked", remedy });
   }
   return [...findings, ...(await tlsFileFindings(context.directory, process.env))];
 }

@@ -9,6 +9,7 @@ import {
   findClustersToStop,
   findComposeLeftover,
   findRunningClusters,
+  hasComposeCluster,
   mustFindCluster,
   removeCluster,
   removePointers,
@@ -71,9 +72,7 @@ async function down(context: CliContext, options: DownOptions): Promise<CommandR
       ...(options.all ? { spared, composeNotes: notes } : {}),
     },
     text: [
-      clusters.length === 0
-        ? `no cluster is running ${options.cluster === undefined ? "here" : `in ${options.cluster}`}\n`
-        : formatEnded(clusters, dryRun),
+      clusters.length === 0 ? formatNone(context, options) : formatEnded(clusters, dryRun),
       notes === null ? "" : `${notes}, records of deleted containers, ${dryRun ? "would be removed" : "removed"}\n`,
       ...spared.map(formatSpared),
       ...(options.all || dryRun ? [] : findRunningClusters(context.directory).map(formatLeft)),
@@ -99,6 +98,12 @@ async function end(context: CliContext, record: ClusterRecord, keep: boolean): P
   const stopped = await removeCluster(record, { keep });
   await removePointers(context.directory, record.id);
   return stopped;
+}
+
+function formatNone({ directory }: CliContext, { cluster }: DownOptions): string {
+  return cluster === undefined && hasComposeCluster(directory)
+    ? "nothing was stopped: the cluster here belongs to Compose, and kvorum down --cluster compose shows how to stop it\n"
+    : `no cluster is running ${cluster === undefined ? "here" : `in ${cluster}`}\n`;
 }
 
 function formatEnded(ended: readonly EndedCluster[], dryRun: boolean): string {

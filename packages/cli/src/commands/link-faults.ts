@@ -2,6 +2,7 @@
 import {
   type ClusterRecord,
   clusterFlagOf,
+  datacentersAt,
   describeFault,
   downAdvice,
   type FaultAction,
@@ -14,9 +15,10 @@ import {
 import { BANDWIDTH_BYTES_PER_SECOND_MIN, RTT_MS_MAX } from "@kvorum/wan";
 import { Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
-import { type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { durationMsBetween } from "../input/duration-argument.ts";
 import { CliCommand, numberBetween } from "../input/options.ts";
+import { regionCodeOf, resolveFaultPlace } from "../input/region-argument.ts";
 
 interface LinkFaultOptions extends OutputOptions {
   readonly cluster?: string;
@@ -25,19 +27,8 @@ interface LinkFaultOptions extends OutputOptions {
 type LinkAction = Extract<FaultAction, { readonly b: unknown }>;
 
 export function createLinkFaultCommands(context: CliContext): readonly CliCommand[] {
-  const inflict = (name: string, options: LinkFaultOptions, action: LinkAction): Promise<void> =>
-    runCommand(context, options, async () => {
-      const record = mustFindCluster(context.directory, options.cluster);
-      requireLinkEnds(record.topology, action);
-      await using cluster = new LiveCluster(record);
-      for (const step of action.kind === "heal" ? healActionsOf(record.topology, action.a) : [action]) {
-        await cluster.inflict(step);
-      }
-      const { enabled, active } = await cluster.links();
-      const document = { ok: true, fault: name, wanEnabled: enabled, active };
-      const away = action.kind === "heal" ? await findStoppedNodes(record, options.cluster) : [];
-      return { document, text: [describeFault(action), ...away, ""].join("\n") };
-    });
+  const inflict = (name: string, options: LinkFaultOptions, given: LinkAction): Promise<void> =>
+    runCommand(context, options, () => inject(context, options, { name, given }));
   const commands = [
     new CliCommand("partition")
       .description("block traffic between two regions or datacenters, or between one and all others")
@@ -94,6 +85,46 @@ export function createLinkFaultCommands(context: CliContext): readonly CliComman
       ),
   ];
   return commands.map((command) => command.sharedOptions("cluster", "json"));
+}
+
+async function inject(
+  context: CliContext,
+  options: LinkFaultOptions,
+  { name, given }: { readonly name: string; readonly given: LinkAction },
+): Promise<CommandReport> {
+  const record = mustFindCluster(context.directory, options.cluster);
+  const action = await resolveEnds(record, given);
+  requireLinkEnds(record.topology, action);
+  await using cluster = new LiveCluster(record);
+  // They come first, because a disconnected node cannot be told that its other faults have ended.
+  const reconnections = action.kind === "heal" ? await reconnectionsAt(record, action.a) : [];
+  for (const step of action.kind === "heal"
+    ? [...reconnections, ...healActionsOf(record.topology, action.a)]
+    : [action]) {
+    await cluster.inflict(step);
+  }
+  const { enabled, active } = await cluster.links();
+  const document = { ok: true, fault: name, wanEnabled: enabled, active };
+  const away = action.kind === "heal" ? await findStoppedNodes(record, options.cluster) : [];
+  return { document, text: [...[...reconnections, action].map(describeFault), ...away, ""].join("\n") };
+}
+
+async function resolveEnds(record: ClusterRecord, action: LinkAction): Promise<LinkAction> {
+  return action.kind === "heal"
+    ? { ...action, a: action.a && regionCodeOf(record.topology, action.a) }
+    : {
+        ...action,
+        a: await resolveFaultPlace(record, action.a),
+        b: action.b && (await resolveFaultPlace(record, action.b)),
+      };
+}
+
+/** @param place null: everywhere */
+async function reconnectionsAt(record: ClusterRecord, place: string | null): Promise<readonly FaultAction[]> {
+  const disconnected = (await record.site.findDisconnected?.(record)) ?? [];
+  return (place === null ? record.datacenters : datacentersAt(record, place))
+    .filter(({ datacenter }) => disconnected.includes(datacenter))
+    .map(({ datacenter }) => ({ kind: "disconnect", a: datacenter, isConnected: true }));
 }
 
 function betweenTwo(name: string, description: string): CliCommand {

@@ -3,6 +3,7 @@ import { KvorumError } from "@kvorum/base";
 import { nearestName } from "@kvorum/wan";
 import { type Command, CommanderError } from "commander";
 import { type CliContext, createCliContext, type ExitCode } from "./cli-context.ts";
+import { defaultToComposeCluster } from "./default-cluster.ts";
 import { joinRegionList, resolveTopologyOption } from "./region-arguments.ts";
 import { reportError } from "./run-command.ts";
 
@@ -42,7 +43,10 @@ export async function runProgram(context: CliContext, program: Command, argv: re
   }
   const optionsEnd = argv.includes("--") ? argv.indexOf("--") : argv.length;
   const words = argv.map((word, i) => (i < optionsEnd && NEGATIVE_VALUE.test(word) ? ` ${word}` : word));
-  program.hook("preAction", (_, command) => resolveTopologyOption(context, command));
+  program.hook("preAction", (_, command) => {
+    resolveTopologyOption(context, command);
+    defaultToComposeCluster(context, command);
+  });
   try {
     await program.parseAsync(joinRegionList(words, mayHaveLaterArguments(program, argv)), { from: "user" });
   } catch (error) {

@@ -93,6 +93,7 @@ export { COMPOSE_CLUSTER, findComposeLeftover, readComposeCluster } from "./live
 export { COMPOSE_FILE_NAME, composeFileOf, PORT_OFFSET_MAX } from "./live/containers/compose-file.ts";
 export { attachmentsOf, ComposeSite, EMPTY_DATA } from "./live/containers/compose-site.ts";
 export { advertisesOtherAddresses, mappedTargetOf } from "./live/containers/compose-targets.ts";
+export { hasComposeCluster } from "./live/containers/started-project.ts";
 export { addDatacenter, removeDatacenter } from "./live/datacenter-commands.ts";
 export { LiveOperator } from "./live/failover/live-operator.ts";
 export { findRunningClusters, mustFindCluster } from "./live/find-cluster.ts";

@@ -155,9 +155,11 @@ function remedyFor(obstacle: Obstacle, situation: Situation): readonly string[] 
         return [`to start the cluster: ${startCommand}`];
       }
       if (obstacle.away.every((it) => isOnlySilent(it, situation))) {
-        return [
-          `the processes run, and the machine may be overloaded: try again, or run ${commandFor(situation, "doctor")}`,
-        ];
+        return obstacle.away.some(({ datacenter }) => situation.disconnected?.includes(datacenter))
+          ? [heal]
+          : [
+              `the processes run, and the machine may be overloaded: try again, or run ${commandFor(situation, "doctor")}`,
+            ];
       }
       // A local process can always be restarted, but a host may be lost permanently.
       const mayFailOver = obstacle.isWholeRegion || situation.isOnHosts;

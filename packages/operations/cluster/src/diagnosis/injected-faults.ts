@@ -1,15 +1,19 @@
 // The link and disk faults that were injected into a cluster, for `kvorum status`, `kvorum doctor` and failed commands.
-import { directionText } from "../faults/targets.ts";
+import { directionText, subjectText } from "../faults/targets.ts";
 import { linksFromStatus, slowDisksFromStatus } from "../operator/reported-faults.ts";
 import type { Situation } from "./situation.ts";
 
-/** Names the links and disks that have a fault; null if there is none. */
-export function describeInjectedFaults({ changes, status }: Situation): string | null {
+/** Names the links, containers and disks that have a fault; null if there is none. */
+export function describeInjectedFaults({ changes, status, disconnected = [] }: Situation): string | null {
   // A fault that a program sent through the Admin service is not saved, so only the nodes report it.
   const links = [...changes, ...linksFromStatus(status).active].map(
     ({ from, to, bothWays }) => `the links ${directionText({ a: from, b: to, oneWay: !bothWays })}`,
   );
   const disks = Object.keys(slowDisksFromStatus(status));
-  const places = [...new Set(links), ...(disks.length === 0 ? [] : [`a slow disk in ${disks.join(", ")}`])];
+  const places = [
+    ...new Set(links),
+    ...(disconnected.length === 0 ? [] : [`${subjectText(disconnected)} disconnected`]),
+    ...(disks.length === 0 ? [] : [`a slow disk in ${disks.join(", ")}`]),
+  ];
   return places.length === 0 ? null : `injected faults: ${places.join("; ")}`;
 }

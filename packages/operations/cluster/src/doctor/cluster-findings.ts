@@ -60,7 +60,9 @@ export function clusterFindings(examination: Examination): readonly Finding[] {
   // A removed node says nothing about the cluster's health, and is reported under "members".
   const serving = responses.filter(({ removal }) => removal === null);
   const statuses = serving.length > 0 ? serving : responses;
-  const checks = statuses.length === 0 ? [] : groupByHistory(statuses).length > 1 ? CHECKS_ACROSS_HISTORIES : CHECKS;
+  const withoutResponses = examination.situation.disconnected?.length ? [faults] : [];
+  const checks =
+    statuses.length === 0 ? withoutResponses : groupByHistory(statuses).length > 1 ? CHECKS_ACROSS_HISTORIES : CHECKS;
   const problems = nodeProblems(responses, clusterFlag);
   const problemsOf = (name: string): readonly Problem[] => problems.filter(({ check }) => check === name);
   return [

@@ -45,7 +45,10 @@ export async function examineCluster(
     version,
     atMs,
     datacenters,
-    situation: situationOf(record, describeRecord(record, located, answers), named),
+    situation: {
+      ...situationOf(record, describeRecord(record, located, answers), named),
+      disconnected: await record.site.findDisconnected?.(record),
+    },
   };
 }
 

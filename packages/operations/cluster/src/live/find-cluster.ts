@@ -6,6 +6,7 @@ import { resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import type { ClusterRecord } from "./cluster-record.ts";
 import { COMPOSE_CLUSTER, readComposeCluster } from "./containers/compose-cluster.ts";
+import { hasComposeCluster } from "./containers/started-project.ts";
 import { readHostCluster } from "./hosts/host-cluster.ts";
 import { isClusterAlive } from "./processes/cluster-processes.ts";
 import { followDataLink } from "./processes/data-link.ts";
@@ -28,6 +29,15 @@ export function mustFindCluster(startDirectory: string, named: string | undefine
       : readClusterRecord(followDataLink(path));
   }
   const [newest] = findRunningClusters(startDirectory);
+  if (newest === undefined && hasComposeCluster(startDirectory)) {
+    throw new KvorumError(
+      "cluster_not_found",
+      `the only cluster of ${startDirectory} is its Compose cluster, which this command uses only if it is named`,
+      {
+        remedy: `to use it: --cluster ${COMPOSE_CLUSTER}`,
+      },
+    );
+  }
   if (newest === undefined) {
     throw new KvorumError(
       "cluster_not_found",

@@ -6,12 +6,14 @@ import { linksFromStatus } from "../operator/reported-faults.ts";
 import { readWanSettings } from "./active-faults.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
 import { readClusterStatus } from "./cluster-status.ts";
+import { startCommandOf } from "./containers/compose-model.ts";
 import { ComposeSite } from "./containers/compose-site.ts";
 
 /** @param named the value of --cluster */
 export async function readSituation(known: ClusterRecord, named: string | undefined): Promise<Situation> {
   const record = known.site.reread(known); // membership may have changed
-  return situationOf(record, await readClusterStatus(record), named);
+  const [status, disconnected] = await Promise.all([readClusterStatus(record), record.site.findDisconnected?.(record)]);
+  return { ...situationOf(record, status, named), disconnected };
 }
 
 export function situationOf(record: ClusterRecord, status: ClusterStatus, named: string | undefined): Situation {
@@ -25,7 +27,7 @@ export function situationOf(record: ClusterRecord, status: ClusterStatus, named:
     // Only a local process reads the saved faults when it starts. A container that Docker starts has none.
     changes: (record.site.kind === "processes" ? readWanSettings(record) : linksFromStatus(status)).active,
     needsPrimaryDown: needsPrimaryDown(nodes, topology.regions.length),
-    startCommand: record.site instanceof ComposeSite ? `${record.site.command} up -d --wait` : null,
+    startCommand: record.site instanceof ComposeSite ? startCommandOf(record.site.command) : null,
     clusterFlag: clusterFlagOf(named),
   };
 }

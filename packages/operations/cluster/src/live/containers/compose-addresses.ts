@@ -1,37 +1,16 @@
 // The addresses of a project's datacenters, verified against the engine. Commands reach nodes by their ports, and containers by their
 // project. Both must be those of this directory, or a command would change the cluster of another checkout.
 import { existsSync, realpathSync } from "node:fs";
-import { delimiter, sep } from "node:path";
-import { KvorumError, shellWord } from "@kvorum/base";
+import { sep } from "node:path";
+import { KvorumError } from "@kvorum/base";
+import { datacentersOf } from "@kvorum/wan";
 import type { DatacenterRecord } from "../cluster-record.ts";
 import { CONTAINER_PORTS, PORT_OFFSET_MAX } from "./compose-file.ts";
-import { type ComposeModel, hostOf, type PublishedPort } from "./compose-model.ts";
-import { askDocker } from "./docker.ts";
+import { type ComposeModel, startCommandOf, topologyOf } from "./compose-model.ts";
+import type { Container, PublishedPort } from "./engine-containers.ts";
 
 export type Address = Pick<DatacenterRecord, "host" | "grpcPort" | "httpPort">;
 
-interface Container {
-  readonly name: string;
-  /** Empty, like the next three, unless Compose created it. */
-  readonly project: string;
-  /** Also empty for a container of `docker compose run`. */
-  readonly service: string;
-  readonly directory: string;
-  readonly files: readonly string[];
-  readonly isDatacenter: boolean;
-  /** None while it is stopped. */
-  readonly ports: readonly PublishedPort[];
-}
-
-const LABELS = ["oneoff", "project", "service", "project.working_dir", "project.config_files"];
-const COLUMNS = [
-  "{{.Names}}",
-  ...LABELS.map((it) => `{{.Label "com.docker.compose.${it}"}}`),
-  "{{.Ports}}",
-  "{{.Command}}",
-];
-const PUBLISHED_PORT = /([^\s,]*):(\d+)->(\d+)\/tcp/g;
-const DATACENTER_COMMAND = /entrypoint\.mjs(?: datacenter\b|"?$)/;
 /** A project's gRPC and HTTP ports are 1,000 apart, so offsets that differ by this much never collide. */
 const PORT_OFFSET_STEP = 10_000;
 
@@ -42,17 +21,14 @@ const PORT_OFFSET_STEP = 10_000;
  */
 export function findAddresses(
   model: ComposeModel,
-  datacenters: readonly string[],
+  containers: readonly Container[],
   startDirectory: string,
 ): ReadonlyMap<string, Address> {
-  const containers = listContainers(startDirectory);
+  const datacenters: readonly string[] = datacentersOf(topologyOf(model.environment.KVORUM_TOPOLOGY));
   const directories = [startDirectory, model.directory].map(realPathOf);
   const own = containers.filter(({ project, service }) => project === model.project && datacenters.includes(service));
   for (const container of own) {
     requireOwnContainer(container, { model, directories, containers });
-  }
-  if (own.length === 0) {
-    requireNoOtherProject({ model, directories, containers });
   }
   const others = containers.filter((container) => !own.includes(container));
   return new Map(
@@ -99,27 +75,6 @@ to start another one here, set COMPOSE_PROJECT_NAME in .env, and ${movePortsAdvi
   }
 }
 
-/** Compose does not remember the options of an earlier call, such as `-p`. */
-function requireNoOtherProject({ model, directories, containers }: Surroundings): void {
-  const started = containers.filter(
-    ({ project, service, directory, isDatacenter }) =>
-      isDatacenter && service !== "single" && project !== model.project && directories.includes(realPathOf(directory)),
-  );
-  const remedies = new Map(
-    started.map(({ project, files }) => [
-      project,
-      `to use ${project}: export COMPOSE_PROJECT_NAME=${project} COMPOSE_FILE=${shellWord(files.join(delimiter))}`,
-    ]),
-  );
-  if (remedies.size > 0) {
-    throw new KvorumError(
-      "cluster_not_found",
-      `the Compose project ${model.project} has no datacenters; those of this directory belong to ${[...remedies.keys()].join(" and ")}`,
-      { remedy: [...remedies.values()].join("\n") },
-    );
-  }
-}
-
 interface PortQuery {
   readonly datacenter: string;
   readonly target: number;
@@ -161,7 +116,7 @@ function takenPortAdvice(holder: Container, others: readonly Container[], { comm
   const cluster = others.filter((it) => it.project === project && it.isDatacenter && it.ports.length > 0);
   const isOfCluster = isDatacenter && project !== "";
   const names = (isOfCluster ? cluster : [holder]).map(({ name }) => name).join(" ");
-  const startNew = `docker stop ${names}, or ${movePortsAdvice(others)}\nthen: ${command} up -d --wait`;
+  const startNew = `docker stop ${names}, or ${movePortsAdvice(others)}\nthen: ${startCommandOf(command)}`;
   return isOfCluster && !existsSync(directory)
     ? `if that is this directory's former name, keep the cluster and its data: set COMPOSE_PROJECT_NAME=${project} in .env\nelse: ${startNew}`
     : startNew;
@@ -175,34 +130,11 @@ function movePortsAdvice(containers: readonly Container[]): string {
   return `print this directory's file again, with the same --topology and ${free === undefined ? "another --port-offset" : `--port-offset ${free}`}`;
 }
 
-/** All of the engine's, running or not; none if no engine answers. */
-function listContainers(startDirectory: string): readonly Container[] {
-  const answer = askDocker(["ps", "--all", "--no-trunc", "--format", COLUMNS.join("\t")], startDirectory);
-  const lines = answer.ok ? answer.output.split("\n").filter((line) => line !== "") : [];
-  return lines.map((line) => {
-    const [name = "", oneoff = "", project = "", service = "", directory = "", files = "", ports = "", command = ""] =
-      line.split("\t");
-    return {
-      name,
-      project,
-      service: oneoff === "True" ? "" : service,
-      directory,
-      files: files.split(","),
-      isDatacenter: DATACENTER_COMMAND.test(command),
-      ports: [...ports.matchAll(PUBLISHED_PORT)].map(([, hostIp, published, target]) => ({
-        host: hostOf(hostIp),
-        published: Number(published),
-        target: Number(target),
-      })),
-    };
-  });
-}
-
 /** Whether one of the directories is the other, or contains it. */
 function isNested(a: string, b: string): boolean {
   return `${a}${sep}`.startsWith(`${b}${sep}`) || `${b}${sep}`.startsWith(`${a}${sep}`);
 }
 
-function realPathOf(path: string): string {
+export function realPathOf(path: string): string {
   return existsSync(path) ? realpathSync(path) : path;
 }

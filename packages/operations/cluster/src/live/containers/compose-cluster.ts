@@ -1,17 +1,18 @@
-// The cluster of a Compose file that `kvorum compose` printed. Its start writes no record, so Compose says where the datacenters are.
+// The cluster of a Compose file that `kvorum compose` printed. Its start writes no record, so Compose and the engine say where the datacenters are.
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mustExist } from "@kvorum/base";
-import { datacentersOf, parseTopology, type Topology, topologyFrom } from "@kvorum/wan";
-import { TOPOLOGY_DEFAULT } from "../../topology/load-topology.ts";
+import type { Topology } from "@kvorum/wan";
 import type { ClusterRecord } from "../cluster-record.ts";
 import { type Address, findAddresses } from "./compose-addresses.ts";
 import { hasContainers } from "./compose-containers.ts";
 import { CONTAINER_PORTS, wanNetworkOf } from "./compose-file.ts";
-import { findComposeModel } from "./compose-model.ts";
+import { findComposeModel, topologyOf } from "./compose-model.ts";
 import { ComposeSite } from "./compose-site.ts";
 import { hasEngine } from "./docker.ts";
+import { listContainers } from "./engine-containers.ts";
+import { chooseComposeModel } from "./started-project.ts";
 
 /** Its name for `--cluster`. */
 export const COMPOSE_CLUSTER = "compose";
@@ -28,7 +29,7 @@ interface ComposeLayout {
 
 /**
  * With the addresses for this side: the service `scenario` sets KVORUM_CLUSTER_SIDE to `inside`.
- * @throws what findComposeModel and findAddresses throw
+ * @throws what chooseComposeModel and findAddresses throw
  */
 export function readComposeCluster(startDirectory: string): ClusterRecord & { readonly site: ComposeSite } {
   const side = process.env.KVORUM_CLUSTER_SIDE === "inside" ? "inside" : "outside";
@@ -69,10 +70,11 @@ function faultsDirectoryOf(project: string): string {
 }
 
 function layoutOutside(startDirectory: string): ComposeLayout {
-  const model = findComposeModel(startDirectory);
+  const containers = listContainers(startDirectory);
+  const model = chooseComposeModel(startDirectory, containers);
   const { project, command, environment } = model;
   const topology = topologyOf(environment.KVORUM_TOPOLOGY);
-  const addresses = findAddresses(model, datacentersOf(topology), startDirectory);
+  const addresses = findAddresses(model, containers, startDirectory);
   return {
     project,
     command,
@@ -91,8 +93,4 @@ function layoutInside(): ComposeLayout {
     topology: topologyOf(process.env.KVORUM_COMPOSE_TOPOLOGY),
     addressOf: (host) => ({ host, ...CONTAINER_PORTS }),
   };
-}
-
-function topologyOf(text: string = TOPOLOGY_DEFAULT): Topology {
-  return text.startsWith("{") ? parseTopology(text, { fileName: "KVORUM_TOPOLOGY" }) : topologyFrom(text);
 }

@@ -34,9 +34,9 @@ export async function findContainers(
   return datacenters.map((datacenter) => nodes.get(ids.get(datacenter) ?? "") ?? GONE);
 }
 
-/** Whether containers can be inspected and controlled from here. Without Compose, the project may be unknown. */
-export async function canReachEngine({ side, project }: ComposeProject): Promise<boolean> {
-  return side === "outside" && project !== "" && (await hasEngine());
+/** Whether containers can be inspected and controlled from here. */
+export async function canReachEngine({ side }: ComposeProject): Promise<boolean> {
+  return side === "outside" && (await hasEngine());
 }
 
 /** Whether the project has any container, running or not. @throws KvorumError unreachable — no engine answers */
@@ -75,10 +75,20 @@ export async function mustFindContainerId(compose: ComposeProject, datacenter: D
   return id;
 }
 
+/** By datacenter, for those that have a container. */
+export async function findNetworks(
+  compose: ComposeProject,
+  datacenters: readonly DatacenterId[],
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  const found = [...(await containerIds(compose))].filter(([service]) => datacenters.some((it) => it === service));
+  const networks = found.length === 0 ? [] : await networksOf(found.map(([, id]) => id));
+  return new Map(found.map(([service], i) => [service, networks[i] ?? []]));
+}
+
 /** Disconnects a container from a network. Idempotent. */
 export async function disconnect(compose: ComposeProject, datacenter: DatacenterId, network: string): Promise<void> {
   const id = await mustFindContainerId(compose, datacenter);
-  if ((await networksOf(id)).includes(network)) {
+  if ((await networksOf([id])).flat().includes(network)) {
     await runDocker("network", "disconnect", network, id);
   }
 }
@@ -86,24 +96,21 @@ export async function disconnect(compose: ComposeProject, datacenter: Datacenter
 /** Reconnects a container to a network, under the name that its peers use. */
 export async function reconnect(compose: ComposeProject, datacenter: DatacenterId, network: string): Promise<void> {
   const id = await mustFindContainerId(compose, datacenter);
-  if (!(await networksOf(id)).includes(network)) {
+  if (!(await networksOf([id])).flat().includes(network)) {
     await runDocker("network", "connect", "--alias", datacenter, network, id);
   }
 }
 
 /** By service (the datacenter's name), running or not; the newest if an older one is being removed. */
 async function containerIds({ project }: Pick<ComposeProject, "project">): Promise<ReadonlyMap<string, string>> {
-  // The containers of `docker compose run` have the label of their service too.
-  const filters = [`project=${project}`, "oneoff=False"].flatMap((it) => [
-    "--filter",
-    `label=com.docker.compose.${it}`,
-  ]);
-  const format = `{{.Label "${SERVICE_LABEL}"}} {{.ID}}`;
-  const printed = await runDocker("ps", "--all", "--no-trunc", ...filters, "--format", format);
+  // The containers of `docker compose run` have the label of their service too. podman-compose does not label the others as not one-off.
+  const filter = `label=com.docker.compose.project=${project}`;
+  const format = `{{.Label "${SERVICE_LABEL}"}} {{.ID}} {{.Label "com.docker.compose.oneoff"}}`;
+  const printed = await runDocker("ps", "--all", "--no-trunc", "--filter", filter, "--format", format);
   return new Map(
     printed
       .split("\n")
-      .filter((line) => line !== "")
+      .filter((line) => line !== "" && !line.endsWith(" True"))
       .map((line): [string, string] => {
         const [service = "", id = ""] = line.split(" ");
         return [service, id];
@@ -112,7 +119,11 @@ async function containerIds({ project }: Pick<ComposeProject, "project">): Promi
   );
 }
 
-async function networksOf(id: string): Promise<readonly string[]> {
-  const text = await runDocker("inspect", "--format", "{{json .NetworkSettings.Networks}}", id);
-  return Object.keys(z.record(z.string(), z.unknown()).parse(JSON.parse(text)));
+/** In the order of the ids. */
+async function networksOf(ids: readonly string[]): Promise<readonly (readonly string[])[]> {
+  const text = await runDocker("inspect", "--format", "{{json .NetworkSettings.Networks}}", ...ids);
+  return text
+    .trim()
+    .split("\n")
+    .map((line) => Object.keys(JSON.parse(line) ?? {}));
 }

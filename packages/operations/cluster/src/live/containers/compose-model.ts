@@ -1,20 +1,16 @@
 // The Compose project that a directory means, and its datacenters. Compose is asked for them, because they depend on .env, COMPOSE_FILE,
 // includes, overrides and the directory's name. Only where Compose gives no answer is a printed file read as it stands.
-import { readdirSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, delimiter, dirname, join, relative, resolve } from "node:path";
 import { KvorumError, shellWord } from "@kvorum/base";
 import { KVORUM_DIRECTORY, readTextFile } from "@kvorum/runtime/files";
-import { parseYamlFile, schemaProblems } from "@kvorum/wan";
+import { parseTopology, parseYamlFile, schemaProblems, type Topology, topologyFrom } from "@kvorum/wan";
 import { z } from "zod";
+import { TOPOLOGY_DEFAULT } from "../../topology/load-topology.ts";
 import { directoriesUpwards } from "../processes/started-clusters.ts";
-import { REPORTS_MOUNT } from "./compose-file.ts";
-import { askDocker } from "./docker.ts";
-
-export interface PublishedPort {
-  readonly host: string;
-  readonly published: number;
-  readonly target: number;
-}
+import { IGNORE_ORPHANS, REPORTS_MOUNT } from "./compose-file.ts";
+import { type Answer, askProgram } from "./docker.ts";
+import { hostOf, type PublishedPort } from "./engine-containers.ts";
 
 export interface ComposeModel {
   readonly project: string;
@@ -32,6 +28,8 @@ export interface ComposeModel {
 
 type Services = Pick<ComposeModel, "environment" | "ports">;
 
+export const PROGRAM_DEFAULT = "docker compose";
+const PROGRAMS: readonly string[] = [PROGRAM_DEFAULT, "docker-compose", "podman-compose"];
 /** In the order in which Compose looks for them. */
 const DEFAULT_FILES: readonly string[] = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
 /** Tells kvorum's Compose file from the application's own. */
@@ -67,10 +65,11 @@ const fileSchema = z.object({
  * @throws KvorumError invalid_argument, invalid_config — there are several printed files, or Compose rejects the project
  */
 export function findComposeModel(startDirectory: string): ComposeModel {
-  const usual = askCompose(startDirectory, []);
+  const program = findComposeProgram(startDirectory);
+  const usual = askCompose(program, startDirectory, []);
   const included = usual instanceof KvorumError ? undefined : usual && modelOf(usual, startDirectory);
   if (included !== undefined) {
-    return included;
+    return { ...included, command: program ?? PROGRAM_DEFAULT };
   }
   const printed = findPrintedFile(startDirectory);
   if (printed === undefined && usual instanceof KvorumError) {
@@ -78,12 +77,12 @@ export function findComposeModel(startDirectory: string): ComposeModel {
   }
   const path = printed ?? join(KVORUM_DIRECTORY, "docker-compose.yml");
   const directory = dirname(path);
-  const config = askCompose(directory, ["-f", basename(path)]);
+  const config = askCompose(program, directory, ["-f", basename(path)]);
   if (config instanceof KvorumError) {
     throw config;
   }
   const { project, environment, ports } = (config && modelOf(config, directory)) ?? readPrintedFile(path);
-  const command = `docker compose -f ${shellWord(relative(startDirectory, path))}`;
+  const command = `${program ?? PROGRAM_DEFAULT} -f ${shellWord(relative(startDirectory, path))}`;
   return {
     project: config?.name ?? project,
     command,
@@ -94,27 +93,79 @@ export function findComposeModel(startDirectory: string): ComposeModel {
   };
 }
 
-/** The address at which this machine reaches a port that is published on `hostIp`. */
-export function hostOf(hostIp: string | undefined): string {
-  return hostIp !== undefined && /^[1-9][\d.]+$/.test(hostIp) ? hostIp : "127.0.0.1";
+/** @param text the value of KVORUM_TOPOLOGY */
+export function topologyOf(text: string = TOPOLOGY_DEFAULT): Topology {
+  return text.startsWith("{") ? parseTopology(text, { fileName: "KVORUM_TOPOLOGY" }) : topologyFrom(text);
 }
 
-/** @returns undefined if Compose is not installed or finds no file, and an error if it rejects the project */
-function askCompose(directory: string, options: readonly string[]): Config | KvorumError | undefined {
-  const answer = askDocker(["compose", ...options, "--profile", "*", "config", "--format", "json"], directory);
-  if (answer.ok) {
-    return configSchema.parse(JSON.parse(answer.output));
-  }
-  if (NO_FILE.test(answer.reason) || !askDocker(["compose", "version"], directory).ok) {
+/** @param command see ComposeModel */
+export function startCommandOf(command: string): string {
+  return `${command.includes(" -f ") ? `${IGNORE_ORPHANS} ` : ""}${command} up -d --wait`;
+}
+
+/** The Compose that is installed, if any. */
+export function findComposeProgram(directory: string): string | undefined {
+  return PROGRAMS.find((program) => askProgram([...program.split(" "), "version"], directory).ok);
+}
+
+/** From the environment, else from the directory's .env, without substitutions. */
+export function findComposeVariable(
+  name: "COMPOSE_PROJECT_NAME" | "COMPOSE_FILE",
+  directory: string,
+): string | undefined {
+  const assignments = new RegExp(`^\\s*(?:export\\s+)?${name}[ \\t]*[=:][ \\t]*["']?([^"'#\\r\\n]*)`, "gm");
+  return (
+    process.env[name] ||
+    [...readIfPossible(join(directory, ".env")).matchAll(assignments)].at(-1)?.[1]?.trim() ||
+    undefined
+  );
+}
+
+/** Where Compose may have been called for this directory's cluster, nearest first. A checkout inside another one does not get that one's. */
+export function projectDirectoriesOf(startDirectory: string): readonly string[] {
+  const upwards = directoriesUpwards(startDirectory);
+  const last = upwards.findIndex(
+    (it) => existsSync(join(it, ".git")) || listYamlFiles(it).some((name) => isOwnFile(join(it, name))),
+  );
+  return upwards.filter((directory, i) => (last === -1 || i <= last) && listYamlFiles(directory).length > 0);
+}
+
+/** @returns undefined if Compose is not installed, finds no file or cannot print JSON, and an error if it rejects the project */
+function askCompose(
+  program: string | undefined,
+  directory: string,
+  options: readonly string[],
+): Config | KvorumError | undefined {
+  if (program === undefined) {
     return undefined;
   }
-  return new KvorumError("invalid_config", `Compose cannot load the project in ${directory}: ${answer.reason}`, {
-    remedy: `correct it until this succeeds there: ${["docker compose", ...options.map(shellWord), "config"].join(" ")}`,
-  });
+  const ask = (...args: readonly string[]): Answer =>
+    askProgram([...program.split(" "), ...options, ...args], directory);
+  // A service of an inactive profile may need files that this machine lacks.
+  for (const profiles of [["--profile", "*"], []]) {
+    const answer = ask(...profiles, "config", "--format", "json");
+    if (answer.ok || NO_FILE.test(answer.reason)) {
+      return parseConfig(answer.output);
+    }
+  }
+  const { ok, reason } = ask("config");
+  return ok || NO_FILE.test(reason)
+    ? undefined
+    : new KvorumError("invalid_config", `Compose cannot load the project in ${directory}: ${reason}`, {
+        remedy: `correct it until this succeeds there: ${[program, ...options.map(shellWord), "config"].join(" ")}`,
+      });
+}
+
+function parseConfig(text: string): Config | undefined {
+  try {
+    return configSchema.parse(JSON.parse(text));
+  } catch {
+    return undefined; // another implementation's format
+  }
 }
 
 /** Undefined if the project has no datacenter. */
-function modelOf({ name, services }: Config, startDirectory: string): ComposeModel | undefined {
+function modelOf({ name, services }: Config, startDirectory: string): Omit<ComposeModel, "command"> | undefined {
   const datacenter = Object.values(services).find(
     ({ environment }) => environment.KVORUM_CLUSTER === "compose" && environment.KVORUM_DATACENTER !== undefined,
   );
@@ -130,7 +181,6 @@ function modelOf({ name, services }: Config, startDirectory: string): ComposeMod
   ]);
   return {
     project: name,
-    command: "docker compose",
     directory: reports === undefined ? startDirectory : dirname(reports),
     isFallback: false,
     environment: Object.fromEntries(
@@ -175,27 +225,36 @@ function listYamlFiles(directory: string): readonly string[] {
 }
 
 function isOwnFile(path: string): boolean {
+  return OWN_FILE.test(readIfPossible(path));
+}
+
+function readIfPossible(path: string): string {
   try {
-    return statSync(path).isFile() && OWN_FILE.test(readTextFile(path, path));
+    return statSync(path).isFile() ? readTextFile(path, path) : "";
   } catch {
-    return false; // Compose could not have read it either
+    return ""; // Compose could not have read it either
   }
 }
 
-/** Without Compose, a file that names no project has none: no container is then found or changed. */
+/** Names the project by the rules of the Compose specification. */
 function readPrintedFile(path: string): Services & Pick<ComposeModel, "project"> {
   const file = parseYamlFile(readTextFile(path, path), path);
   const parsed = fileSchema.safeParse(file.value);
   if (!parsed.success) {
     throw file.errorOf(schemaProblems(parsed.error.issues, file.value));
   }
-  const { name = "", services, "x-environment": environment } = parsed.data;
+  const directory = dirname(path);
+  const nameDefault = basename(directory)
+    .toLowerCase()
+    .replace(/[^\w-]/g, "")
+    .replace(/^[_-]+/, "");
+  const { name = nameDefault, services, "x-environment": environment } = parsed.data;
   const portOf = (mapping: unknown): PublishedPort => {
     const [target, published, hostIp] = String(mapping).split(":").reverse();
     return { host: hostOf(hostIp), published: Number(published), target: Number(target) };
   };
   return {
-    project: process.env.COMPOSE_PROJECT_NAME || name,
+    project: findComposeVariable("COMPOSE_PROJECT_NAME", directory) ?? name,
     environment: { ...environment, KVORUM_ACCESS_TOKEN: process.env.KVORUM_ACCESS_TOKEN },
     ports: new Map(Object.entries(services).map(([service, { ports }]) => [service, ports.map(portOf)])),
   };

@@ -9,6 +9,7 @@ import {
   canReachEngine,
   disconnect,
   findContainers,
+  findNetworks,
   mustFindContainerId,
   reconnect,
 } from "./compose-containers.ts";
@@ -59,7 +60,7 @@ export class ComposeSite implements Site {
   async whyOutOfReach(): Promise<string | null> {
     return (await canReachEngine(this.project))
       ? null
-      : "this needs a Docker engine with Compose, and none is reachable from here; run it on the Docker host";
+      : "this needs a Docker engine, and none is reachable from here; run it on the Docker host";
   }
 
   async pause(_record: ClusterRecord, { datacenter }: DatacenterRecord): Promise<void> {
@@ -99,6 +100,21 @@ export class ComposeSite implements Site {
       await (isConnected ? reconnect : disconnect)(this.project, datacenter, network);
     }
   };
+
+  /** The datacenters whose container lacks one of its networks. The engine is asked, so a manual disconnect counts too. */
+  async findDisconnected(record: ClusterRecord): Promise<readonly DatacenterId[]> {
+    // There is no engine, or the networks have other names.
+    if ((await this.findInstance(record)) === null) {
+      return [];
+    }
+    const datacenters = record.datacenters.map(({ datacenter }) => datacenter);
+    const networks = await findNetworks(this.project, datacenters);
+    return datacenters.filter((datacenter) =>
+      attachmentsOf(record, this.project, datacenter).some(
+        ({ network }) => networks.get(datacenter)?.includes(network) === false,
+      ),
+    );
+  }
 
   dataDirectoryOf(): null {
     return null;

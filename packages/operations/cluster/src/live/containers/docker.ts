@@ -21,14 +21,23 @@ export async function runDocker(...args: readonly string[]): Promise<string> {
   }
 }
 
+export interface Answer {
+  readonly ok: boolean;
+  /** A command that fails may still print a part of its result. */
+  readonly output: string;
+  readonly reason: string;
+}
+
 /** Blocks, so it is only for finding the cluster at the start of a command. */
-export function askDocker(
-  args: readonly string[],
-  directory: string,
-): { readonly ok: true; readonly output: string } | { readonly ok: false; readonly reason: string } {
-  const options = { cwd: directory, encoding: "utf8", maxBuffer: Number.POSITIVE_INFINITY } as const;
-  const { status, stdout, stderr, error } = spawnSync("docker", args, options);
-  return status === 0 ? { ok: true, output: stdout } : { ok: false, reason: error?.message ?? stderr.trim() };
+export function askProgram([program = "", ...args]: readonly string[], directory: string, timeoutMs?: number): Answer {
+  const options = {
+    cwd: directory,
+    encoding: "utf8",
+    maxBuffer: Number.POSITIVE_INFINITY,
+    timeout: timeoutMs,
+  } as const;
+  const { status, stdout, stderr, error } = spawnSync(program, args, options);
+  return { ok: status === 0, output: stdout ?? "", reason: error?.message ?? stderr.trim() };
 }
 
 /** Whether an engine answers here. */

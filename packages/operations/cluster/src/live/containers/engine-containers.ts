@@ -1,0 +1,86 @@
+// Lists the engine's containers. A datacenter is recognized by the variables that every release of `kvorum compose` has set on it,
+// since engines and implementations of Compose differ in names and in the commands that they list.
+import { z } from "zod";
+import { askProgram } from "./docker.ts";
+
+export interface PublishedPort {
+  readonly host: string;
+  readonly published: number;
+  readonly target: number;
+}
+
+export interface Container {
+  readonly name: string;
+  /** Empty, like the next three, unless Compose created it. */
+  readonly project: string;
+  /** Also empty for a container of `docker compose run`. */
+  readonly service: string;
+  readonly directory: string;
+  readonly files: readonly string[];
+  readonly isDatacenter: boolean;
+  /** Only kvorum's variables. */
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  /** None while it is stopped. */
+  readonly ports: readonly PublishedPort[];
+  /** The ports that it takes when it starts. */
+  readonly configuredPorts: readonly PublishedPort[];
+}
+
+const PUBLISHED_PORT = /([^\s,]*):(\d+)->(\d+)\/tcp/g;
+
+const bindingsSchema = z.array(z.object({ HostIp: z.string().optional(), HostPort: z.string().optional() })).nullable();
+const inspectedSchema = z.object({
+  Id: z.string(),
+  Name: z.string().default(""),
+  Config: z
+    .object({ Labels: z.record(z.string(), z.string()).nullish(), Env: z.array(z.string()).nullish() })
+    .nullish(),
+  HostConfig: z.object({ PortBindings: z.record(z.string(), bindingsSchema).nullish() }).nullish(),
+});
+
+/** Running or not, the newest first; none if no engine answers. */
+export function listContainers(startDirectory: string, timeoutMs?: number): readonly Container[] {
+  const ask = (...args: readonly string[]) => askProgram(["docker", ...args], startDirectory, timeoutMs);
+  const listed = ask("ps", "--all", "--no-trunc", "--format", "{{.ID}}\t{{.Ports}}");
+  const lines = listed.ok ? listed.output.split("\n").filter((line) => line.includes("\t")) : [];
+  const ports = new Map(lines.map((line) => line.split("\t")).map(([id = "", text = ""]) => [id, text]));
+  // If a container was removed meanwhile, the command fails and prints the others.
+  const inspected = ports.size === 0 ? "" : ask("inspect", "--type", "container", ...ports.keys()).output;
+  return z
+    .array(inspectedSchema)
+    .parse(JSON.parse(inspected.trim() || "[]"))
+    .map((it) => containerOf(it, ports.get(it.Id) ?? ""));
+}
+
+/** The address at which this machine reaches a port that is published on `hostIp`. */
+export function hostOf(hostIp: string | undefined): string {
+  return hostIp !== undefined && /^[1-9][\d.]+$/.test(hostIp) ? hostIp : "127.0.0.1";
+}
+
+function containerOf({ Name, Config, HostConfig }: z.infer<typeof inspectedSchema>, ports: string): Container {
+  const label = (name: string): string => Config?.Labels?.[`com.docker.compose.${name}`] ?? "";
+  const variables = (Config?.Env ?? []).filter((it) => it.startsWith("KVORUM_"));
+  const environment: Container["environment"] = Object.fromEntries(variables.map((it) => it.split(/=(.*)/s)));
+  const service = label("oneoff") === "True" ? "" : label("service");
+  return {
+    name: Name.replace(/^\//, ""),
+    project: label("project"),
+    service,
+    directory: label("project.working_dir"),
+    files: label("project.config_files").split(","),
+    isDatacenter: environment.KVORUM_CLUSTER === "compose" && environment.KVORUM_DATACENTER === service,
+    environment,
+    ports: [...ports.matchAll(PUBLISHED_PORT)].map(([, hostIp, published, target]) => ({
+      host: hostOf(hostIp),
+      published: Number(published),
+      target: Number(target),
+    })),
+    configuredPorts: Object.entries(HostConfig?.PortBindings ?? {}).flatMap(([target, bindings]) =>
+      (bindings ?? []).map(({ HostIp, HostPort }) => ({
+        host: hostOf(HostIp),
+        published: Number(HostPort),
+        target: Number.parseInt(target, 10),
+      })),
+    ),
+  };
+}

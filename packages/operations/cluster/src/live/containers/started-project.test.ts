@@ -1,0 +1,75 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { topologyFrom } from "@kvorum/wan";
+import { beforeEach, expect, test, vi } from "vitest";
+import { COMPOSE_FILE_NAME, composeFileOf } from "./compose-file.ts";
+import type { Container } from "./engine-containers.ts";
+import { chooseComposeModel } from "./started-project.ts";
+
+const REGIONS = "eastus,westus2";
+let shop = "";
+
+function createCheckout(directory: string): string {
+  mkdirSync(directory);
+  const text = composeFileOf(topologyFrom(REGIONS), { named: REGIONS, buildContext: "./kvorum", portOffset: 0 });
+  writeFileSync(join(directory, COMPOSE_FILE_NAME), text);
+  return directory;
+}
+
+function stoppedIn(project: string): Container {
+  return {
+    name: `${project}_eastus-b_1`,
+    project,
+    service: "eastus-b",
+    directory: shop,
+    files: [COMPOSE_FILE_NAME],
+    isDatacenter: true,
+    environment: { KVORUM_TOPOLOGY: REGIONS, KVORUM_ACCESS_TOKEN: "secret" },
+    ports: [],
+    configuredPorts: [{ host: "127.0.0.1", published: 17_411, target: 7400 }],
+  };
+}
+
+// No Compose is installed.
+beforeEach(() => {
+  const root = mkdtempSync(join(tmpdir(), "kvorum-started-project-"));
+  shop = createCheckout(join(root, "My Shop"));
+  vi.stubEnv("PATH", "");
+  return () => {
+    vi.unstubAllEnvs();
+    rmSync(root, { recursive: true });
+  };
+});
+
+test("started project: one container describes the cluster, also from a subdirectory", () => {
+  const { project, environment, ports } = chooseComposeModel(join(shop, "src"), [stoppedIn("flag")]);
+  expect([project, environment.KVORUM_ACCESS_TOKEN]).toEqual(["flag", "secret"]);
+  expect([...ports.values()].flat().map(({ published }) => published)).toEqual([
+    17_410, 17_411, 17_412, 17_420, 17_421,
+  ]);
+});
+
+test("started project: the token is the container's, since only Compose could resolve the file's", () => {
+  expect(chooseComposeModel(shop, [stoppedIn("myshop")]).environment.KVORUM_ACCESS_TOKEN).toBe("secret");
+});
+
+test("started project: a file that cannot be read blocks nothing", () => {
+  writeFileSync(join(shop, COMPOSE_FILE_NAME), "\n[", { flag: "a" });
+  expect(() => chooseComposeModel(shop, [])).toThrow(COMPOSE_FILE_NAME);
+  expect(chooseComposeModel(shop, [stoppedIn("flag")]).project).toBe("flag");
+});
+
+test("started project: a checkout inside another one does not get its containers", () => {
+  expect(chooseComposeModel(createCheckout(join(shop, "inner")), [stoppedIn("myshop")]).project).toBe("inner");
+});
+
+test("started project: of several, only the declared one is chosen", () => {
+  const containers = ["one", "two"].map(stoppedIn);
+  expect(() => chooseComposeModel(shop, containers)).toThrow("several Compose clusters");
+  expect(chooseComposeModel(shop, [...containers, stoppedIn("myshop")]).project).toBe("myshop");
+  for (const name of ["two", "not-started"]) {
+    writeFileSync(join(shop, ".env"), `COMPOSE_PROJECT_NAME="${name}" # ours\r\n`);
+    expect(chooseComposeModel(shop, containers).project).toBe(name);
+  }
+});
