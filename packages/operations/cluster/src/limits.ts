@@ -103,7 +103,7 @@ export const DAY_MS: number = 24 * 60 * 60 * 1000;
 /** The doctor's timeout for a port or a link's pings, in ms: many intercontinental round trips. */
 export const DOCTOR_TIMEOUT_MS = 5_000;
 /** A command that did not ask for containers must not hang with their engine. */
-export const ENGINE_LOOKUP_TIMEOUT_MS = 5_000;
+export const ENGINE_LOOKUP_TIMEOUT_MS = 15_000;
 /** Pings on each link: enough for a median. */
 export const DOCTOR_LINK_SAMPLES = 3;
 /** Warn if a certificate expires sooner, in days: leaves time to renew it after a holiday. */

@@ -12,8 +12,8 @@ import { ComposeSite } from "./containers/compose-site.ts";
 /** @param named the value of --cluster */
 export async function readSituation(known: ClusterRecord, named: string | undefined): Promise<Situation> {
   const record = known.site.reread(known); // membership may have changed
-  const [status, disconnected] = await Promise.all([readClusterStatus(record), record.site.findDisconnected?.(record)]);
-  return { ...situationOf(record, status, named), disconnected };
+  const disconnected = await record.site.findDisconnected?.(record);
+  return { ...situationOf(record, await readClusterStatus(record), named), disconnected };
 }
 
 export function situationOf(record: ClusterRecord, status: ClusterStatus, named: string | undefined): Situation {

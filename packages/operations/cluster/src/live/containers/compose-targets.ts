@@ -2,7 +2,7 @@
 import type { Region } from "@kvorum/base";
 import { connectKv } from "@kvorum/protocol";
 import type { ClusterStatus } from "../../cluster.ts";
-import { STATUS_TIMEOUT_MS } from "../../limits.ts";
+import { ADMIN_TIMEOUT_MS } from "../../limits.ts";
 import {
   addressesOf,
   type ClusterRecord,
@@ -19,7 +19,7 @@ export async function advertisesOtherAddresses(record: ClusterRecord, status: Cl
   const addresses = record.datacenters.map(grpcAddressOf);
   const differs = async (node: DatacenterRecord): Promise<boolean> => {
     const connection = connectKv({ address: grpcAddressOf(node), clientRegion: null });
-    const view = await connection.discover(STATUS_TIMEOUT_MS).catch(() => null);
+    const view = await connection.discover(ADMIN_TIMEOUT_MS).catch(() => null);
     connection.close();
     return view?.datacenters.some(({ grpc }) => !addresses.includes(grpc)) ?? false;
   };

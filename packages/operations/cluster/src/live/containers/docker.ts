@@ -37,7 +37,7 @@ export function askProgram([program = "", ...args]: readonly string[], directory
     timeout: timeoutMs,
   } as const;
   const { status, stdout, stderr, error } = spawnSync(program, args, options);
-  return { ok: status === 0, output: stdout ?? "", reason: error?.message ?? stderr.trim() };
+  return { ok: status === 0, output: status === null ? "" : stdout, reason: error?.message ?? stderr.trim() };
 }
 
 /** Whether an engine answers here. */
