@@ -4,6 +4,7 @@ import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { z } from "zod";
 import { type FoundNode, GONE, TAKEN_FOR_RUNNING } from "../cluster-record.ts";
 import { hasEngine, runDocker } from "./docker.ts";
+import { DIRECTORY_LABEL } from "./engine-containers.ts";
 
 /** Identifies a cluster's containers, and whether the command runs inside their network. */
 export interface ComposeProject {
@@ -104,9 +105,12 @@ export async function reconnect(compose: ComposeProject, datacenter: DatacenterI
 /** By service (the datacenter's name), running or not; the newest if an older one is being removed. */
 async function containerIds({ project }: Pick<ComposeProject, "project">): Promise<ReadonlyMap<string, string>> {
   // The containers of `docker compose run` have the label of their service too. podman-compose does not label the others as not one-off.
-  const filter = `label=com.docker.compose.project=${project}`;
+  const filters = [`com.docker.compose.project=${project}`, DIRECTORY_LABEL].flatMap((it) => [
+    "--filter",
+    `label=${it}`,
+  ]);
   const format = `{{.Label "${SERVICE_LABEL}"}} {{.ID}} {{.Label "com.docker.compose.oneoff"}}`;
-  const printed = await runDocker("ps", "--all", "--no-trunc", "--filter", filter, "--format", format);
+  const printed = await runDocker("ps", "--all", "--no-trunc", ...filters, "--format", format);
   return new Map(
     printed
       .split("\n")

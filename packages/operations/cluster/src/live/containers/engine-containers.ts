@@ -26,6 +26,8 @@ export interface Container {
   readonly configuredPorts: readonly PublishedPort[];
 }
 
+/** Only a container that Compose created has it. One of `docker run` inherits the project and the service from an image that Compose built. */
+export const DIRECTORY_LABEL = "com.docker.compose.project.working_dir";
 const PUBLISHED_PORT = /([^\s,]*):(\d+)->(\d+)\/tcp/g;
 
 const bindingsSchema = z.array(z.object({ HostIp: z.string().optional(), HostPort: z.string().optional() })).nullable();
@@ -58,7 +60,8 @@ export function hostOf(hostIp: string | undefined): string {
 }
 
 function containerOf({ Name, Config, HostConfig }: z.infer<typeof inspectedSchema>, ports: string): Container {
-  const label = (name: string): string => Config?.Labels?.[`com.docker.compose.${name}`] ?? "";
+  const labels = Config?.Labels?.[DIRECTORY_LABEL] === undefined ? {} : Config.Labels;
+  const label = (name: string): string => labels[`com.docker.compose.${name}`] ?? "";
   const variables = (Config?.Env ?? []).filter((it) => it.startsWith("KVORUM_"));
   const environment: Container["environment"] = Object.fromEntries(variables.map((it) => it.split(/=(.*)/s)));
   const service = label("oneoff") === "True" ? "" : label("service");
