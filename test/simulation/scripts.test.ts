@@ -1,4 +1,7 @@
 // What a script's calls, measurements, checks and functions put into the report. Times follow from the round trips of `deploy`.
+import { applySettings } from "../../packages/simulation/scenario/src/settings/apply-settings.ts";
+import { outcomeText } from "../../packages/simulation/sweep/src/sweep.ts";
+import { summarizePoint } from "../../packages/simulation/sweep/src/sweep-point.ts";
 import assert from "node:assert/strict";
 import { mustExist } from "@kvorum/base";
 import { renderMarkdown, renderReportPage } from "@kvorum/report";
@@ -14,6 +17,7 @@ import {
   type Stage,
   summarizeSeeds,
   type WorkloadFunction,
+withVerdicts,
 } from "@kvorum/scenario";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset } from "@kvorum/wan";
@@ -121,8 +125,11 @@ test("checks: only verified reads count, and a check without any is inconclusive
     });
   const [mixed, skipped] = [await sums(true), await sums(false)];
   expect(mixed.consistency).toMatchObject({ commits: 1, strong: 1, unverifiedReads: 2 });
-  expect([mixed, skipped].map((report) => outcomeOf(checkOf(report, "consistency")))).toEqual(["holds", "not_judged"]);
-  expect(outcomeOf(checkOf(await run({}, async () => {}), "durability"))).toBe("not_judged");
+  expect([mixed, skipped].map((report) => outcomeOf(checkOf(report, "consistency")))).toEqual([
+    "passed",
+    "inconclusive",
+  ]);
+  expect(outcomeOf(checkOf(await run({}, async () => {}), "durability"))).toBe("inconclusive");
 });
 
 test.for<[unknown, RegExp | null]>([
@@ -182,15 +189,15 @@ test("stalls: a loop that awaits its calls gets no verdict on a tail that an ele
     play,
   );
   expect(stalled.checks.slice(0, 5).map(outcomeOf)).toEqual([
-    "not_judged",
-    "not_judged",
-    "not_judged",
-    "holds",
-    "holds",
+    "inconclusive",
+    "inconclusive",
+    "inconclusive",
+    "passed",
+    "passed",
   ]);
   expect(stalled.warnings).toEqual([expect.stringContaining('A workload of kind "function"')]);
   const calm = await run(settings, play);
-  expect([new Set(calm.checks.map(outcomeOf)), calm.warnings]).toEqual([new Set(["holds"]), undefined]);
+  expect([new Set(calm.checks.map(outcomeOf)), calm.warnings]).toEqual([new Set(["passed"]), undefined]);
 });
 
 const checkout: WorkloadFunction = async (kv, { region, number }) => {
@@ -279,7 +286,7 @@ test("functions: an exception fails one operation, is shown as text with its lin
     ["TypeError: other", 2, expect.stringMatching(HERE)],
   ]);
   expect(failuresOf(report)).toEqual([]);
-  expect(report.answer?.[0]?.text).toMatch(/^From Singapore, a strong read/);
+  expect(report.answer?.[0]?.text).toMatch(/^From Singapore, 4 of 20 checkout operations failed/);
   for (const text of [renderReportPage(report), renderMarkdown(report)]) {
     expect([text.includes("no stock"), text.includes("<b>no")]).toEqual([true, false]);
   }
@@ -365,4 +372,74 @@ test.for<[Partial<ScenarioInput>, RegExp]>([
   expect(() => defineScenario({ name: "s", duration: "1s", workloads: [workload(checkout)], ...settings })).toThrow(
     message,
   );
+});
+
+test("hooks: the load sees the setup everywhere, the teardown sees all queued work, and neither is measured", async () => {
+let handled = 0;
+const report = await run({
+duration: "1s",
+setup: async (kv) => {
+void kv.listenQueue(async (number) => void (await kv.set(["done", Number(number)], true)));
+await kv.set(["ready"], true);
+},
+workloads: [workload(async (kv, { number }) => {
+assert((await kv.get(["ready"], { consistency: "eventual" })).value);
+await kv.enqueue(number, { delay: 500 });
+})],
+teardown: async (kv) => {
+handled = (await Array.fromAsync(kv.list({ prefix: ["done"] }))).length;
+await kv.delete(["ready"]);
+},
+expectations: [
+{ metric: "operations.succeeded", equals: 10 },
+{ metric: "function.failedPercent", workload: "checkout", phase: "measure", equals: 0 },
+{ metric: "functionMs", workload: "checkout", region: ASIA, percentile: "p95", above: 200, below: 300 },
+],
+});
+expect([failuresOf(report), report.verdict, handled, report.durability.acknowledged]).toEqual([[], "passed", 10, 22]);
+expect(rowOf(report, US)).toMatchObject({ writeMs: { count: 10 }, listMs: { count: 0 } });
+});
+
+test.for(["setup", "teardown"])("hooks: an assertion in the %s fails the run", async (name) => {
+const report = await run({ duration: "300ms", workloads: [workload(checkout)], [name]: () => assert.fail("boom") });
+expect(failuresOf(report)[0]).toMatch(new RegExp(`^script: ${name}: .*${HERE.source}: AssertionError: boom`));
+expect(report.functions?.[0]?.functionMs.count).toBe(name === "setup" ? 0 : 3);
+});
+
+test("hooks: a sweep keeps them and the application", () => {
+const functions = { application: async () => {}, setup: () => {}, teardown: () => {} };
+const topology = mustExist(findPreset("deploy"), "deploy");
+const source = { input: { name: "s", duration: "1s", ...functions }, topology, isPlayed: true };
+expect(applySettings(source, { duration: "2s" }, () => topology).scenario).toMatchObject(functions);
+});
+
+test("queues: an assertion in a handler fails the run", async () => {
+const report = await run({ duration: "300ms" }, async (stage) => {
+const kv = await stage.openClient(US);
+void kv.listenQueue(() => assert.fail("boom"));
+await kv.enqueue(1);
+});
+expect(failuresOf(report)).toEqual([expect.stringMatching(/AssertionError: boom/)]);
+});
+
+test("measure: other calls of its kind stay out of the latencies, but their failures and writes count", async () => {
+const report = await run({ duration: "1s" }, async (stage) => {
+const kv = await stage.openClient(ASIA);
+await Promise.allSettled([kv.get(["a"]), kv.set(["a"], 1), kv.set(["b"], 1, { timeoutMs: 10 })]);
+await stage.measure(ASIA, "write", () => kv.set(["c"], 1));
+});
+expect(rowOf(report, ASIA)).toMatchObject({ writeMs: { count: 1, max: expect.closeTo(222, -1) }, operations: { succeeded: 1, failed: 1 } });
+expect(report.durability.acknowledged).toBe(2);
+});
+
+test("verdicts: a run without a write is inconclusive everywhere, and fails if strict", async () => {
+const report = await run({ duration: "300ms", workloads: [workload((kv) => kv.watch([["a"]]).getReader().read())] });
+const strict = withVerdicts(report, { isStrict: true });
+expect([report, strict].map((it) => [it.verdict, summarizeSeeds([it]).verdict, outcomeText(summarizePoint({}, [it]))])).toEqual([
+["inconclusive", "inconclusive", "inconclusive"], ["failed", "failed", "fails"]]);
+});
+
+test("expectations: a bound on the failures of all regions does not pass without operations", async () => {
+const report = await run({ duration: "300ms", expectations: [{ metric: "operations.failedPercent", below: 1 }] });
+expect(failuresOf(report)).toEqual(["operations.failedPercent < 1: nothing was measured"]);
 });

@@ -19,7 +19,7 @@ import { createTopology, type TopologyInput } from "@kvorum/wan";
 const [EU, US, ASIA] = ["europe-west3", "us-east4", "asia-southeast1"] as const;
 const KINDS = ["write", "write", "delete", "strongRead", "sessionRead", "eventualRead", "list"] as const;
 const FAULTS = ["none", "crash", "partition", "failover", "thin link", "pause"] as const;
-/** `mixed` wraps every other call in measure(). `awaited` starts a call only when the previous one has ended. */
+/** `mixed` wraps the primary region's calls in measure(). `awaited` starts a call only when the previous one has ended. */
 const SCRIPT_FORMS = ["plain", "measured", "mixed"] as const;
 
 export type TwinForm = "workloads" | "functions" | "awaited" | (typeof SCRIPT_FORMS)[number];
@@ -105,9 +105,9 @@ export async function runTwin(twins: Twins, form: TwinForm, model?: TwinRun): Pr
       streams.map(async (stream, i) => {
         const started = [];
         const kv = clients[i];
-        for (const [n, { atMs, operation }] of (kv === undefined ? [] : callsOf(stream)).entries()) {
-          await cluster.clock.sleepUntil(atMs, stage.signal);
-          const isMeasured = form === "measured" || (form !== "plain" && n % 2 === 0);
+        for (const { atMs, operation } of kv === undefined ? [] : callsOf(stream)) {
+          await stage.until(atMs - originAtMs);
+          const isMeasured = form === "measured" || (form !== "plain" && stream.region === EU);
           const call = start(stage, stream, isMeasured, () => replay(kv as ScenarioKv, stream, operation));
           started.push(form === "awaited" ? await call : call);
         }

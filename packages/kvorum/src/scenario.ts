@@ -9,6 +9,7 @@ export {
   type ScenarioClock,
   type ScenarioInput,
   type ScenarioKv,
+  type ScriptHook,
   type Stage,
   type StageCheck,
   type StageProbe,

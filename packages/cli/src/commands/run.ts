@@ -13,6 +13,7 @@ interface RunOptions extends OutputOptions {
   readonly seeds?: SeedRange;
   readonly cluster?: string;
   readonly history?: string;
+  readonly strict?: boolean;
 }
 
 export function createRunCommand(context: CliContext): Command {
@@ -38,6 +39,7 @@ export function createRunCommand(context: CliContext): Command {
         "cluster",
       ]),
     )
+    .option("--strict", "count an inconclusive check as failed")
     .sharedOptions("json")
     .examples(
       "kvorum run replication-lag --seed 7",

@@ -37,6 +37,7 @@ export function createSweepCommand(context: CliContext): Command {
         .default("sim"),
     )
     .option("--out <dir>", "output directory for sweep.html, sweep.csv and sweep.json (default: reports/NAME-sweep)")
+    .option("--strict", "count an inconclusive check as failed")
     .sharedOptions("json")
     .addHelpText("after", PATHS_TEXT)
     .examples(

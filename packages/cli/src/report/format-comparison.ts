@@ -3,7 +3,7 @@
 import { formatMs } from "@kvorum/base";
 import { checkTitle } from "@kvorum/report/check-title";
 import type { Column } from "@kvorum/report/table";
-import type { Comparison } from "@kvorum/scenario";
+import { type Check, type Comparison, outcomeOf } from "@kvorum/scenario";
 import type { Paint } from "../output/paint.ts";
 import { formatTable } from "../output/table.ts";
 
@@ -27,7 +27,7 @@ type MetricComparison = Comparison["figures"][number];
 
 /** Ends with a line break. */
 export function formatComparison(comparison: Comparison, paint: Paint): string {
-  const { cautions, figures, shares, events, checksChanged, isDifferent } = comparison;
+  const { verdicts, cautions, figures, shares, events, checksChanged, isDifferent } = comparison;
   const regions = [...new Set(figures.map(({ region }) => region))];
   const sections = [
     `${paint.strong(isDifferent ? "The difference is significant." : "No significant difference.")}\n`,
@@ -40,9 +40,10 @@ export function formatComparison(comparison: Comparison, paint: Paint): string {
     checksChanged
       .map(
         ({ name, a, b }) =>
-          `${checkTitle(name)}: ${verdict(a?.ok, paint)} → ${verdict(b?.ok, paint)}${paint.bad(" ≠")}\n`,
+          `${checkTitle(name)}: ${verdict(a, paint)} → ${verdict(b, paint)}${(a?.notJudged ?? b?.notJudged) === undefined ? paint.bad(" ≠") : ""}\n`,
       )
       .join(""),
+    verdicts.a === "passed" && verdicts.b === "passed" ? "" : `verdict: ${verdicts.a} → ${verdicts.b}\n`,
     NOTES.map((note) => `${paint.faint(note)}\n`).join(""),
   ];
   return sections.filter((section) => section !== "").join("\n");
@@ -84,8 +85,9 @@ function mark({ beyondNoise }: { readonly beyondNoise: boolean }, paint: Paint):
   return beyondNoise ? paint.bad(" ≠") : "";
 }
 
-function verdict(ok: boolean | undefined, paint: Paint): string {
-  return ok === undefined ? "absent" : ok ? paint.good("✓") : paint.bad("✗");
+function verdict(check: Check | null, paint: Paint): string {
+  const texts = { passed: paint.good("✓"), failed: paint.bad("✗"), inconclusive: paint.warning("inconclusive") };
+  return check === null ? "absent" : texts[outcomeOf(check)];
 }
 
 function percent(share: number): string {

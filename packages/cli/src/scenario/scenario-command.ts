@@ -13,6 +13,7 @@ import {
   type Report,
   type ReportPaths,
   type Scenario,
+  withVerdicts,
   writeReport,
 } from "@kvorum/scenario";
 import { LIBRARY_DIRECTORY } from "@kvorum/scenario/find";
@@ -30,6 +31,8 @@ export interface ScenarioOptions extends OutputOptions {
   /** The report's directory, relative to the working directory. */
   readonly out?: string | undefined;
   readonly seed?: number | undefined;
+  /** An inconclusive check fails. */
+  readonly strict?: boolean;
   /** Run on this cluster instead of one of its own. */
   readonly cluster?: string | undefined;
   /** Replaces the regions of the built-in lag scenario. */
@@ -76,7 +79,8 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
       },
     };
     try {
-      const report = await (options.on === "sim" ? runOnSim(run) : runLive(context, run, options.cluster));
+      const found = await (options.on === "sim" ? runOnSim(run) : runLive(context, run, options.cluster));
+      const report = withVerdicts(found, { isStrict: options.strict === true });
       view.clear();
       // Print the results first, so that a full disk loses only the files.
       if (options.json !== true) {

@@ -14,6 +14,8 @@ import {
   type Report,
   type SeedSummary,
   summarizeSeeds,
+  withVerdicts,
+  worstVerdict,
   writeReport,
 } from "@kvorum/scenario";
 import type { SeedRange } from "@kvorum/simulator/corpus";
@@ -29,6 +31,7 @@ export interface SeedsOptions extends OutputOptions {
   /** Absolute paths of the scenario files, one at least. */
   readonly files: readonly string[];
   readonly seeds: SeedRange;
+  readonly strict?: boolean;
   /** The report directory of one scenario, or the parent directory for several. */
   readonly out?: string | undefined;
 }
@@ -61,7 +64,7 @@ export async function runSeedsCommand(context: CliContext, options: SeedsOptions
       signal,
       describe: ({ file, seed }) => `${file}, seed ${seed}`,
       onResult: async (task, report) => {
-        await found.take(task, report);
+        await found.take(task, withVerdicts(report, { isStrict: options.strict === true }));
         context.progress.show(`running ${tasks.length} seeds`, found.ended / tasks.length);
       },
     });
@@ -176,6 +179,7 @@ interface SeedResults {
 function describe(context: CliContext, { found, wallMs, runs, runsPlanned }: SeedResults): CommandReport {
   const complete = runs === runsPlanned;
   const ok = found.length > 0 && found.every(({ summary }) => summary.ok);
+  const verdict = worstVerdict([complete ? "passed" : "inconclusive", ...found.map(({ summary }) => summary.verdict)]);
   const [only, ...others] = found;
   const isOne = only !== undefined && others.length === 0;
   const table = isOne ? `${metricsTable(context, only.summary)}\n${only.lead.map((line) => `${line}\n`).join("")}` : "";
@@ -186,8 +190,14 @@ function describe(context: CliContext, { found, wallMs, runs, runsPlanned }: See
     : context.paint.bad(`stopped early, after ${runs} of ${runsPlanned} runs ${seconds}`);
   return {
     document: isOne
-      ? { ...only.summary, wallMs, worstReport: only.html }
-      : { ok, runs: found.reduce((sum, { summary }) => sum + summary.runs, 0), wallMs, scenarios: documentsOf(found) },
+      ? { ...only.summary, verdict, wallMs, worstReport: only.html }
+      : {
+          ok,
+          verdict,
+          runs: found.reduce((sum, { summary }) => sum + summary.runs, 0),
+          wallMs,
+          scenarios: documentsOf(found),
+        },
     text: `${table}${text}${took}\n`,
     exitCode: ok && complete ? 0 : 1,
   };
@@ -203,17 +213,24 @@ function metricsTable(context: CliContext, { figures }: SeedSummary): string {
 }
 
 function verdictOn(context: CliContext, { summary, html }: SeedsFound): string {
-  const { bad, good } = context.paint;
+  const { bad, good, warning } = context.paint;
   const failures = summary.failed.flatMap(({ seed, checks }) =>
     checks.map(({ name, detail }) => `  ${bad("✗")} seed ${seed}: ${checkTitle(name)}: ${detail}\n`),
   );
-  const verdict = summary.ok
-    ? good(`all checks pass under ${summary.runs} seeds`)
-    : bad(`${summary.failed.length} of ${summary.runs} seeds failed`);
+  const undecided = summary.inconclusive.flatMap(({ seed, checks }) => checks.map((check) => ({ ...check, seed })));
+  const inconclusive = [...Map.groupBy(undecided, ({ name }) => name)].map(
+    ([name, same]) =>
+      `  ${warning("?")} ${counted(same.length, "seed")}, such as ${same[0]?.seed}: ${checkTitle(name)}: ${same[0]?.detail}\n`,
+  );
+  const verdict = {
+    passed: good(`all checks pass under ${summary.runs} seeds`),
+    inconclusive: warning(`inconclusive under ${summary.inconclusive.length} of ${summary.runs} seeds`),
+    failed: bad(`${summary.failed.length} of ${summary.runs} seeds failed`),
+  }[summary.verdict];
   const worst = `the worst is seed ${summary.worstSeed}, ${relative(context.directory, html)}`;
   const unbounded = summary.unbounded.map(
     ({ region, figure, seeds }) =>
       `  ${bad("∞")} ${`${region} ${figure}`.trim()} failed, did not end or has no upper bound under ${counted(seeds.length, "seed")}, such as ${seeds[0]}\n`,
   );
-  return `${summary.scenario}: ${verdict}; ${worst}\n${failures.join("")}${unbounded.join("")}`;
+  return `${summary.scenario}: ${verdict}; ${worst}\n${failures.join("")}${inconclusive.join("")}${unbounded.join("")}`;
 }

@@ -1,5 +1,7 @@
-// From the options of kvorum sweep to its points. Every path and value is validated here, before anything runs.
+// From the options of kvorum sweep to its points. Every path and value is validated here, before any point runs.
+
 import { KvorumError } from "@kvorum/base";
+import type { Report } from "@kvorum/scenario";
 import { type LoadedScenario, withSettings } from "@kvorum/scenario/loading";
 import {
   mustFindSetting,
@@ -33,10 +35,17 @@ export type SweepPlan =
     }
   | { readonly kind: "find"; readonly path: string; readonly range: SettingRange };
 
+/** Only a run tells which calls a function makes. Undefined if it was interrupted. */
+type RunUnchanged = () => Promise<Report | undefined>;
+
 /** @throws KvorumError invalid_argument */
-export function planSweep(loaded: LoadedScenario, { vary = [], find, placement, replicas }: SweepQuestion): SweepPlan {
+export async function planSweep(
+  loaded: LoadedScenario,
+  { vary = [], find, placement, replicas }: SweepQuestion,
+  runUnchanged: RunUnchanged,
+): Promise<SweepPlan> {
   if (replicas !== undefined) {
-    return planPlacements(loaded, placement, replicas);
+    return await planPlacements(loaded, placement, replicas, runUnchanged);
   }
   if (find !== undefined) {
     const { path, text, isInteger } = parseAssignment(loaded, find);
@@ -72,7 +81,12 @@ export function regionsInUse(loaded: LoadedScenario): readonly string[] {
   return [...candidatesOf(loaded), ...named];
 }
 
-function planPlacements(loaded: LoadedScenario, placement: SweepQuestion["placement"], replicas: number): SweepPlan {
+async function planPlacements(
+  loaded: LoadedScenario,
+  placement: SweepQuestion["placement"],
+  replicas: number,
+  runUnchanged: RunUnchanged,
+): Promise<SweepPlan> {
   const refuse = (message: string): never => {
     throw new KvorumError("invalid_argument", message);
   };
@@ -94,7 +108,12 @@ function planPlacements(loaded: LoadedScenario, placement: SweepQuestion["placem
   } else if (scenario.workloads.length === 0) {
     refuse(`scenario ${scenario.name} has no workloads, whose traffic would decide the placement`);
   }
-  const { ranked, ...ranking } = rankPlacements(scenario, topology, { candidates, replicas });
+  const report = scenario.workloads.some(({ kind }) => kind === "function") ? await runUnchanged() : undefined;
+  const { ranked, ...ranking } = rankPlacements(scenario, topology, {
+    candidates,
+    replicas,
+    functions: report?.functions ?? [],
+  });
   const values = ranked.slice(0, PLACEMENTS_SIMULATED).map(({ regions }) => regions.join("+"));
   const points = values.map((value) => ({ [PLACEMENT_PATH]: value }));
   for (const point of points) {

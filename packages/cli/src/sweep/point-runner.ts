@@ -1,6 +1,6 @@
 // Runs points of a sweep under every seed, in workers on virtual time or one after the other on processes, and keeps the finished ones.
 import { availableParallelism } from "node:os";
-import type { Report } from "@kvorum/scenario";
+import { type Report, withVerdicts } from "@kvorum/scenario";
 import { type LoadedScenario, reloaded, withSettings } from "@kvorum/scenario/loading";
 import { type Settings, settingsText } from "@kvorum/scenario/settings";
 import { type SweepPoint, summarizePoint } from "@kvorum/sweep";
@@ -16,6 +16,7 @@ interface PointRunnerOptions {
   readonly on: "live" | "sim";
   readonly seeds: readonly number[];
   readonly command: string;
+  readonly isStrict: boolean;
   readonly interruption: Interruption;
 }
 
@@ -40,14 +41,14 @@ export class PointRunner implements AsyncDisposable {
 
   /** @returns the points in the order given; null when interrupted */
   async run(points: readonly Settings[]): Promise<readonly SweepPoint[] | null> {
-    const { loaded, seeds, on, interruption } = this.#options;
+    const { loaded, seeds, isStrict } = this.#options;
     const tasks = points.flatMap((settings) => seeds.map((seed) => ({ file: loaded.file, seed, settings })));
     const pending = new Map<Settings, readonly Report[]>();
     let runs = 0;
     let message = `running ${points.length === 1 ? settingsText(points[0] ?? {}) : `${points.length} points`}`;
     this.#progress.show(message, 0);
     const onResult = ({ settings }: PointTask, report: Report): void => {
-      const reports = [...(pending.get(settings) ?? []), report];
+      const reports = [...(pending.get(settings) ?? []), withVerdicts(report, { isStrict })];
       pending.set(settings, reports);
       if (reports.length === seeds.length) {
         pending.delete(settings);
@@ -56,15 +57,33 @@ export class PointRunner implements AsyncDisposable {
       }
       this.#progress.show(message, ++runs / tasks.length);
     };
+    await this.#runTasks(tasks, onResult);
+    return runs < tasks.length
+      ? null
+      : points.flatMap((settings) => this.finished.filter(({ values }) => values === settings));
+  }
+
+  /** Runs the scenario as it is written, under the first seed. It is not a point. @returns undefined when interrupted */
+  async runUnchanged(): Promise<Report | undefined> {
+    const { loaded, seeds } = this.#options;
+    const reports: Report[] = [];
+    const tasks = seeds.slice(0, 1).map((seed) => ({ file: loaded.file, seed, settings: {} }));
+    this.#progress.show("running the scenario as it is written", 0);
+    await this.#runTasks(tasks, (_, report) => {
+      reports.push(report);
+    });
+    return reports[0];
+  }
+
+  async #runTasks(tasks: readonly PointTask[], onResult: (task: PointTask, report: Report) => void): Promise<void> {
+    const { on, interruption } = this.#options;
     if (on === "sim") {
-      const describe = ({ settings, seed }: PointTask): string => `${settingsText(settings)}, seed ${seed}`;
+      const describe = ({ settings, seed }: PointTask): string =>
+        `${settingsText(settings) || "the scenario"}, seed ${seed}`;
       await this.#pool.run({ tasks, signal: interruption.signal, describe, onResult });
     } else {
       await this.#runLive(tasks, onResult);
     }
-    return runs < tasks.length
-      ? null
-      : points.flatMap((settings) => this.finished.filter(({ values }) => values === settings));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

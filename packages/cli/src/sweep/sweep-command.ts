@@ -33,6 +33,7 @@ export interface SweepOptions extends SweepQuestion, OutputOptions {
   readonly on: "live" | "sim";
   readonly seeds?: SeedRange;
   readonly out?: string;
+  readonly strict?: boolean;
 }
 
 /** The fewest seeds that give both a majority and a usable confidence interval. A live run takes too long to repeat by default. */
@@ -46,17 +47,22 @@ export async function runSweepCommand(context: CliContext, name: string, options
     const loaded = await loadScenarioFile(file);
     const { scenario } = loaded;
     const { placement } = options;
-    const plan = planSweep(loaded, {
+    const question = {
       ...options,
       ...(typeof placement === "string" && { placement: chooseRegionCodes(context, placement, regionsInUse(loaded)) }),
-    });
+    };
     const out = resolve(context.directory, options.out ?? `reports/${scenario.name}-sweep`);
     requireOutputDirectory(out);
     const { on, seeds: range = { first: scenario.seed, last: scenario.seed + DEFAULT_SEEDS[on] - 1 } } = options;
-    const seeds = seedsFor(plan.kind === "grid" ? plan.points.length : 1, range);
     const command = commandOf(name, options);
     const startedAtMs = performance.now();
-    const runner = new PointRunner(context, { loaded, on, seeds, command, interruption });
+    const shared = { loaded, on, command, interruption, isStrict: options.strict === true };
+    const plan = await planSweep(loaded, question, async () => {
+      await using first = new PointRunner(context, { ...shared, seeds: seedsFor(1, range) });
+      return await first.runUnchanged();
+    });
+    const seeds = seedsFor(plan.kind === "grid" ? plan.points.length : 1, range);
+    const runner = new PointRunner(context, { ...shared, seeds });
     const conclude = async (outcome: Outcome): Promise<Sweep> => {
       await runner[Symbol.asyncDispose]();
       const settings = settingsOf(plan, runner);
@@ -154,7 +160,7 @@ function describe({ directory, paint }: CliContext, sweep: Sweep, out: string): 
   };
 }
 
-function commandOf(name: string, { vary = [], find, placement, replicas, seeds, on }: SweepOptions): string {
+function commandOf(name: string, { vary = [], find, placement, replicas, seeds, on, strict }: SweepOptions): string {
   const words = [
     name,
     ...vary.flatMap((assignment) => ["--vary", assignment]),
@@ -163,6 +169,7 @@ function commandOf(name: string, { vary = [], find, placement, replicas, seeds, 
     ...(replicas === undefined ? [] : ["--replicas", `${replicas}`]),
     ...(seeds === undefined ? [] : ["--seeds", `${seeds.first}..${seeds.last}`]),
     ...(on === "live" ? ["--on", on] : []),
+    ...(strict ? ["--strict"] : []),
   ];
   return `npx kvorum sweep ${words.map(shellWord).join(" ")}`;
 }

@@ -15,7 +15,7 @@ test("DurationHistogram: percentiles are exact to three digits", () => {
 
 test("DurationHistogram: an empty histogram has all zeros and no CDF", () => {
   const histogram = new DurationHistogram();
-  expect(histogram.distribution()).toEqual({ count: 0, min: 0, p50: 0, p90: 0, p99: 0, p999: 0, max: 0 });
+  expect(histogram.distribution()).toEqual({ count: 0, min: 0, p50: 0, p90: 0, p95: 0, p99: 0, p999: 0, max: 0 });
   expect(histogram.cdf(10)).toEqual([]);
 });
 

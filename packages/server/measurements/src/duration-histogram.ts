@@ -20,6 +20,8 @@ export interface Distribution {
   readonly min: number;
   readonly p50: number;
   readonly p90: number;
+  /** Absent from the reports of releases before 0.8. */
+  readonly p95?: number | undefined;
   readonly p99: number;
   readonly p999: number;
   readonly max: number;
@@ -69,6 +71,7 @@ export class DurationHistogram {
       min: this.percentileMs(0),
       p50: this.percentileMs(50),
       p90: this.percentileMs(90),
+      p95: this.percentileMs(95),
       p99: this.percentileMs(99),
       p999: this.percentileMs(99.9),
       max: this.percentileMs(100),

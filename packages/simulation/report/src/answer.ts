@@ -1,4 +1,6 @@
-// What every format says first: the times above a threshold that the scenario asks for, and a run's episodes, or else what its clients typically saw.
+// What every format says first: lost writes, failed functions, the times above a threshold that the scenario asks for, and a run's other
+// episodes, or else what its clients typically saw.
+
 import { formatCount, formatExactMs, formatList, formatNumber } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
 import { wilsonBounds } from "./bounds.ts";
@@ -7,6 +9,7 @@ import { resultText } from "./cells.ts";
 import { Citations } from "./citations.ts";
 import { type EpisodeText, episodeText, periodText } from "./episode-text.ts";
 import { type Episode, episodesOf } from "./episodes.ts";
+import { failedFunctionsParagraphs } from "./functions.ts";
 import { EPISODES_SHOWN_MAX } from "./limits.ts";
 import { comparedPhasesOf, mediansOf } from "./medians.ts";
 import { REGION_METRICS, regionOf } from "./metrics.ts";
@@ -24,6 +27,8 @@ export interface Paragraph extends EpisodeText {
 
 /** A median has changed between phases if it differs by this factor, and by this much in its unit: ms or percent. */
 const CHANGE = { factorMin: 1.5, differenceMin: 5 };
+/** A function whose median is within this share of a call's takes as long as that call. */
+const SAME_LATENCY_SHARE = 0.05;
 /** Changes that one sentence names. */
 const CHANGES_NAMED_MAX = 2;
 
@@ -32,14 +37,19 @@ export function answerOf(report: Report, { isComplete }: { readonly isComplete: 
   const episodes = episodesOf(report);
   const shown = isComplete ? episodes : episodes.slice(0, EPISODES_SHOWN_MAX);
   const omitted = episodes.length - shown.length;
+  const described = shown.map((episode) => ({ ...episodeText(episode, report), episode }));
+  const hasLoss = ({ losses }: Episode): boolean =>
+    losses.length > 0 && findResult(report, "durability.lost")?.high !== 0;
   const leading = [
     ...unexplainedLoss(report, episodes),
+    ...described.filter(({ episode }) => hasLoss(episode)),
+    ...failedFunctionsParagraphs(report),
     // Expectations that differ only in their bound have the same result.
     ...[...new Map((report.timesAbove ?? []).map((row) => [JSON.stringify(row), row])).values()]
       .toSorted((a, b) => b.timeMs - a.timeMs)
       .slice(0, isComplete ? undefined : EPISODES_SHOWN_MAX)
       .map((row) => timeAboveParagraph(row, report)),
-    ...shown.map((episode) => ({ ...episodeText(episode, report), episode })),
+    ...described.filter(({ episode }) => !hasLoss(episode)),
   ];
   const cite = new Citations();
   const sentences = [
@@ -197,20 +207,31 @@ interface Change {
   readonly to: Result;
 }
 
-/** The largest change first. A change counts only if the nearest ends of the two ranges differ by the factor. */
+/** Functions first, then the largest change. A change counts only if the nearest ends of the two ranges differ by the factor. */
 function changesBetween(report: Report, first: PhaseRow, second: PhaseRow): readonly Change[] {
   const isComparable = ({ samples }: Result): boolean => (samples?.caveats ?? []).every((it) => it === "scheduling");
   const factorOf = ({ from, to }: Change): number => Math.max(to.low / from.high, from.low / to.high);
+  const medians = [
+    ...[...new Set(report.functions?.map(({ name }) => name))].map((subject) => ({
+      name: "functionMs.p50",
+      heading: `${subject} operation`,
+      subject,
+    })),
+    ...mediansOf(report).map((median) => ({ ...median, subject: "" })),
+  ];
+  const isFunction = ({ to }: Change): number => Number(to.subject !== "");
   return report.regions
     .flatMap(({ region }) =>
-      mediansOf(report).flatMap(({ name, heading }) => {
-        const [from, to] = [first, second].map((phase) => findResult(report, name, { region, phase: phase.name }));
+      medians.flatMap(({ name, heading, subject }) => {
+        const [from, to] = [first, second].map((phase) =>
+          findResult(report, name, { region, subject, phase: phase.name }),
+        );
         return from && to && isComparable(from) && isComparable(to) ? { heading, from, to } : [];
       }),
     )
     .filter(({ from, to }) => from.samples !== undefined || isSignificant(report, from, to))
     .filter((it) => factorOf(it) >= CHANGE.factorMin && Math.abs(it.to.value - it.from.value) >= CHANGE.differenceMin)
-    .toSorted((a, b) => factorOf(b) - factorOf(a));
+    .toSorted((a, b) => isFunction(b) - isFunction(a) || factorOf(b) - factorOf(a));
 }
 
 /** A share of a few dozen reads varies by chance. */
@@ -265,7 +286,7 @@ function steadySentences(report: Report, cite: Citations): readonly string[] {
   ];
 }
 
-/** The slowest function, if it takes clearly longer than the call that the next sentence names. */
+/** The slowest function, unless the call that the next sentence names takes as long, or may be a slower operation. */
 function functionSentences(report: Report, callMs: number, cite: Citations): readonly string[] {
   const [slowest] = (report.functions ?? [])
     .flatMap((row) => {
@@ -273,7 +294,12 @@ function functionSentences(report: Report, callMs: number, cite: Citations): rea
       return median === undefined || isAmongFailures(median) ? [] : { row, median };
     })
     .sort((a, b) => b.median.value - a.median.value);
-  if (slowest === undefined || slowest.median.value < CHANGE.factorMin * callMs) {
+  const ratio = (slowest?.median.value ?? 0) / callMs;
+  if (
+    slowest === undefined ||
+    Math.abs(ratio - 1) <= SAME_LATENCY_SHARE ||
+    (ratio < 1 && report.otherOperations?.length !== 0)
+  ) {
     return [];
   }
   const { name, region, roundTrips } = slowest.row;

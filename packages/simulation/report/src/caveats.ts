@@ -48,7 +48,7 @@ export function caveatsOfFunction(
 
 /** What scheduling is estimated to add to a percentile of a metric, in ms. */
 export function addedMsOf({ addedMs }: Scheduling, metric: string, percentile: Percentile): number {
-  return addedMs[metric === "eventualReadMs" ? "local" : "replicated"][percentile];
+  return addedMs[metric === "eventualReadMs" ? "local" : "replicated"][percentile] ?? 0;
 }
 
 export function isAmongFailures(result: Result | undefined): boolean {

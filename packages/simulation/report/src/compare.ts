@@ -19,7 +19,7 @@ import type { FunctionRow } from "./function-schema.ts";
 import { COMPARED_SAMPLES_MIN, DISTURBANCE_MS, LINK_TOLERANCE_FRACTION, LINK_TOLERANCE_MS } from "./limits.ts";
 import { distributionOf, isMeasured, REGION_METRICS } from "./metrics.ts";
 import type { RegionRow } from "./region-schema.ts";
-import type { Check, Report } from "./report.ts";
+import { type Check, outcomeOf, type Report, runVerdictOf, type Verdict } from "./report.ts";
 import { findResult, type Result } from "./results.ts";
 import { type TwoSampleDistance, twoSampleDistance } from "./two-sample-distance.ts";
 import { scaled, withMargin } from "./uncertainty.ts";
@@ -69,6 +69,7 @@ interface EventComparison {
 }
 
 export interface Comparison {
+  readonly verdicts: { readonly a: Verdict; readonly b: Verdict };
   /** Warnings about what makes the runs hard to compare, one sentence each. */
   readonly cautions: readonly string[];
   readonly figures: readonly MetricComparison[];
@@ -77,7 +78,7 @@ export interface Comparison {
   /** Checks whose verdict changed, or that only one run has. */
   readonly checksChanged: readonly CheckComparison[];
   /**
-   * Whether a metric or proportion differs significantly, an expected one is missing in a run, or a verdict changed.
+   * Whether a metric or proportion differs significantly, an expected one is missing in a run, or a check changed conclusively.
    */
   readonly isDifferent: boolean;
 }
@@ -97,16 +98,21 @@ const NO_FAULT = "no fault";
 export function compareReports(a: Report, b: Report): Comparison {
   const sides = regionPairs(a, b).map(([rowA, rowB]): Sides => [sideOf(a, rowA), sideOf(b, rowB)]);
   const figures = sides.flatMap((pair) => [...functionComparisons(pair), ...metricComparisons(pair)]);
-  const shares = sides.flatMap(shareComparisons);
+  const shares = sides
+    .flatMap(shareComparisons)
+    .filter(({ share }) => share !== "failed operations" || unitOf(a) === unitOf(b));
   const checksChanged = changedChecks(a.checks, b.checks);
   return {
+    verdicts: { a: runVerdictOf(a), b: runVerdictOf(b) },
     cautions: cautionsOf(a, b),
     figures,
     shares,
     events: compareEvents(a, b),
     checksChanged,
     isDifferent:
-      figures.some(isMetricDifferent) || shares.some(({ beyondNoise }) => beyondNoise) || checksChanged.length > 0,
+      figures.some(isMetricDifferent) ||
+      shares.some(({ beyondNoise }) => beyondNoise) ||
+      checksChanged.some(isConclusiveChange),
   };
 }
 
@@ -168,9 +174,15 @@ function cautionsOf(a: Report, b: Report): readonly string[] {
     ...(b.scale === undefined ? [] : ["B was sampled: its numbers are estimates, whose ranges are in its report"]),
     ...(omitsFailures(a) ? ["the latencies of A omit its failed operations; run it again with this release"] : []),
     ...(omitsFailures(b) ? ["the latencies of B omit its failed operations; run it again with this release"] : []),
+    ...differing("failure rates count", unitOf(a), unitOf(b)),
     ...onlyIn("A", a, b),
     ...onlyIn("B", b, a),
   ];
+}
+
+/** Release 0.7 counted each call of a function as an operation. */
+function unitOf({ functions, otherOperations }: Report): "calls" | "operations" {
+  return functions !== undefined && otherOperations === undefined ? "calls" : "operations";
 }
 
 function isPartlyMeasured({ regions }: Report): boolean {
@@ -324,7 +336,12 @@ function changedChecks(a: readonly Check[], b: readonly Check[]): readonly Check
     checks.find(({ name }) => name === wanted) ?? null;
   return names
     .map((name) => ({ name, a: findCheck(a, name), b: findCheck(b, name) }))
-    .filter(({ a, b }) => a?.ok !== b?.ok && a?.notJudged === undefined && b?.notJudged === undefined);
+    .filter(({ a, b }) => (a && outcomeOf(a)) !== (b && outcomeOf(b)));
+}
+
+/** An inconclusive check may have had either result. */
+function isConclusiveChange({ a, b }: CheckComparison): boolean {
+  return a?.notJudged === undefined && b?.notJudged === undefined;
 }
 
 /**

@@ -126,7 +126,9 @@ function partsOf(report: Report): readonly Part[] {
 /** An operation counts in the bucket in which it was due. Failures in a region's last bucket have not ended. */
 function failuresOf(report: Report): readonly Failures[] {
   const { clients, bucketMs } = report.series;
-  return clients.flatMap(({ region, points }) => {
+  return clients.flatMap(({ region, points: all }) => {
+    // A bucket may have only the later calls of a function.
+    const points = all.filter(({ succeeded, failed }) => report.functions === undefined || succeeded + failed > 0);
     const runs: ClientPoint[][] = [];
     for (const [i, point] of points.entries()) {
       const continuesRun = point.failed > 0 && Boolean(points[i - 1]?.failed);

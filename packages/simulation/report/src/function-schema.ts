@@ -10,6 +10,9 @@ const metricFields = {
   /** From the scheduled start until the function has returned. Its percentiles include the failed operations, and its `count` does not. */
   functionMs: distributionSchema,
   failed: countOf,
+  /** The commits that were decided, and those of them whose check failed. Absent from the reports of earlier releases. */
+  commits: countOf.optional(),
+  conflicts: countOf.optional(),
   /** To the primary region, per operation that succeeded; null if none did. Concurrent calls each count. */
   roundTrips: z.strictObject({ p50: z.number(), max: countOf }).readonly().nullable(),
   /** The percentiles that failed operations leave open, and `lost` if some writes could not be looked up. */
@@ -44,7 +47,28 @@ export const functionSchema = z
     /** Those operations by the `file:line` of their first lost write. */
     lostAt: z.array(z.strictObject({ place: z.string().nullable(), count: countOf }).readonly()).readonly(),
     exceptions: z.array(exceptionSchema).readonly(),
+    /** The operations that returned a Response, by its status; absent if none did. */
+    statuses: z.record(z.string(), countOf).readonly().optional(),
+    /**
+     * The longest sequence of calls that the median operation waited for: of any calls, of commits and strong reads, and of those and
+     * bounded reads, with their tightest bound. A sweep calculates the latency of other placements from it.
+     */
+    sequentialCalls: z
+      .strictObject({ all: countOf, strong: countOf, strongOrBounded: countOf, maxStalenessMs: ms.nullable() })
+      .readonly()
+      .optional(),
     cdf: cdfSchema,
   })
   .readonly();
 export type FunctionRow = z.output<typeof functionSchema>;
+
+/** A latency metric of a region, such as `writeMs`, without the calls of functions. Its `count` includes the failed operations. */
+export const otherOperationsSchema = z
+  .strictObject({
+    region: z.string(),
+    name: z.string(),
+    latencyMs: distributionSchema,
+    unmeasured: metricFields.unmeasured,
+  })
+  .readonly();
+export type OtherOperations = z.output<typeof otherOperationsSchema>;

@@ -1,11 +1,13 @@
 // A run's function workloads as a table, and their exceptions and lost writes in words.
-import { formatCount, formatList } from "@kvorum/base";
-import { NOT_MEASURED, resultText } from "./cells.ts";
-import type { Citations } from "./citations.ts";
+
+import { formatCount, formatList, sumOf } from "@kvorum/base";
+import { placeOf } from "@kvorum/wan";
+import { NOT_MEASURED, percentText, resultText } from "./cells.ts";
+import { Citations, type CitedResult } from "./citations.ts";
 import type { FunctionMetrics } from "./function-schema.ts";
-import { PERCENTILE_SAMPLES_MIN } from "./limits.ts";
+import { EPISODES_SHOWN_MAX, PERCENTILE_SAMPLES_MIN } from "./limits.ts";
 import { comparedPhasesOf } from "./medians.ts";
-import type { Percentile } from "./metrics.ts";
+import { endedIn, type Percentile } from "./metrics.ts";
 import type { Report } from "./report.ts";
 import { findResult } from "./results.ts";
 
@@ -36,8 +38,61 @@ export function functionsTable(report: Report): FunctionsTable | null {
       : [[name, region, ...(phases.length > 0 ? [""] : []), ...cellsOf(whole, { phase: "", tail }, report)]];
   });
   const labels = ["function", "from", ...(phases.length > 0 ? ["phase"] : [])];
-  const head = [...labels, "operations", "p50", tail, "failed", "round trips"];
+  const head = [
+    ...labels,
+    "operations",
+    "p50",
+    tail,
+    "failed",
+    "round trips",
+    ...(hasConflicts(report) ? ["conflicts"] : []),
+  ];
   return functions.length === 0 ? null : { head, labels: labels.length, rows };
+}
+
+function hasConflicts({ functions = [] }: Report): boolean {
+  return functions.some(({ conflicts = 0 }) => conflicts > 0);
+}
+
+/** One line per function that returned a Response, over all regions. */
+export function statusLines({ functions = [] }: Report): readonly string[] {
+  return [...Map.groupBy(functions, ({ name }) => name)].flatMap(([name, rows]) => {
+    const all = rows.flatMap(({ statuses = {} }) => Object.entries(statuses)).sort(([a], [b]) => Number(a) - Number(b));
+    const counts = [...Map.groupBy(all, ([status]) => status)].map(
+      ([status, same]) =>
+        `${status} (${formatCount(
+          sumOf(same, ([, count]) => count),
+          "time",
+        )})`,
+    );
+    return counts.length === 0 ? [] : `${name} returned status ${formatList(counts)}.`;
+  });
+}
+
+/** The functions that failed, the highest share first; empty if none did. */
+export function failedFunctionsParagraphs({
+  functions = [],
+}: Report): readonly {
+  readonly headline: string;
+  readonly detail: string;
+  readonly results: readonly CitedResult[];
+}[] {
+  const cite = new Citations();
+  const percentOf = (row: FunctionMetrics): number => (100 * row.failed) / endedIn([row]);
+  const failing = functions.filter(({ failed }) => failed > 0).sort((a, b) => percentOf(b) - percentOf(a));
+  const [headline, ...others] = failing.slice(0, EPISODES_SHOWN_MAX).map((row) => {
+    const { name, region, failed, commits = 0, conflicts = 0 } = row;
+    const cited = (field: string, value: number): number =>
+      cite.number(`function.${field}`, value, { region, subject: name });
+    const share = `${cited("failed", failed).toLocaleString("en-US")} of ${formatCount(cited("operations", endedIn([row])), `${name} operation`)}`;
+    const rejected =
+      conflicts === 0
+        ? ""
+        : `, and ${cited("conflicts", conflicts).toLocaleString("en-US")} of ${formatCount(cited("commits", commits), "commit")} had a conflict`;
+    return `From ${placeOf(region)}, ${share} failed (${percentText(cited("failedPercent", percentOf(row)))})${rejected}.`;
+  });
+  const more = failing.length > EPISODES_SHOWN_MAX ? ["The table of functions has the other failures."] : [];
+  return headline === undefined ? [] : [{ headline, detail: [...others, ...more].join(" "), results: cite.results }];
 }
 
 /** One line per function and kind of exception, with the first that occurred in any region. */
@@ -71,7 +126,7 @@ export function lostFunctionsText({ functions = [] }: Report, cite: Citations): 
 }
 
 function cellsOf(
-  { name, region, functionMs, failed, roundTrips }: FunctionMetrics,
+  { name, region, functionMs, failed, roundTrips, commits = 0, conflicts = 0 }: FunctionMetrics,
   { phase, tail }: { readonly phase: string; readonly tail: Percentile },
   report: Report,
 ): readonly string[] {
@@ -79,10 +134,13 @@ function cellsOf(
     findResult(report, `functionMs.${it}`, { region, phase, subject: name }),
   );
   const most = roundTrips !== null && roundTrips.max > roundTrips.p50 ? ` (max ${roundTrips.max})` : "";
+  const rejected =
+    commits === 0 ? NOT_MEASURED : `${conflicts.toLocaleString("en-US")} of ${commits.toLocaleString("en-US")}`;
   return [
     (functionMs.count + failed).toLocaleString("en-US"),
     ...percentiles.map(resultText),
     failed.toLocaleString("en-US"),
     roundTrips === null ? NOT_MEASURED : `${roundTrips.p50}${most}`,
+    ...(hasConflicts(report) ? [rejected] : []),
   ];
 }

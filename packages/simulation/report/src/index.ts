@@ -6,7 +6,7 @@ export { checkTitle } from "./check-title.ts";
 export { type Comparison, compareReports } from "./compare.ts";
 export type { Cdf } from "./distribution-schema.ts";
 export { episodesOf } from "./episodes.ts";
-export type { FunctionException, FunctionMetrics, FunctionRow } from "./function-schema.ts";
+export type { FunctionException, FunctionMetrics, FunctionRow, OtherOperations } from "./function-schema.ts";
 export { regionMap } from "./html/map-section.ts";
 export { renderReportPage } from "./html/report-page.ts";
 export { REPORT_STYLE } from "./html/style.ts";
@@ -17,14 +17,15 @@ export {
   EXPOSURE_METRICS,
   FUNCTION_COUNTS,
   LINK_METRICS,
+  OPERATION_TOTALS,
   OUTAGE_METRICS,
+  operationLatenciesOf,
   PERCENTILE_SHARES,
   PERCENTILES,
   type Percentile,
   RECOVERY_METRICS,
   REGION_COUNTS,
   REGION_METRICS,
-  REQUEST_METRICS,
   type RegionMetric,
   RUN_METRICS,
 } from "./metrics.ts";
@@ -45,8 +46,12 @@ export {
   type ReportTopology,
   reportSchema,
   requireExamined,
+  runVerdictOf,
   type Saturation,
   type Scheduling,
+  type Verdict,
+  withVerdicts,
+  worstVerdict,
 } from "./report.ts";
 export { formatReportTable, formatVerdict, type ReportTableOptions } from "./report-table.ts";
 export { findResult, type Result, regionSummaryOf } from "./results.ts";

@@ -35,3 +35,7 @@ test("renderJunit: what a check says cannot break the document", () => {
   expect(xml).toContain('name="a &quot;b&quot; &lt;c&gt; &amp; d"');
   expect(xml).toContain('message="line&#10;onetwo\ufffd"');
 });
+
+test("a noncharacter, which XML cannot represent, is replaced", () => {
+expect(renderJunit({ ...SAMPLE_REPORT, checks: [{ name: "a\uFFFF\uFFFE", ok: true, detail: "" }] })).toContain('name="a\uFFFD\uFFFD"');
+});

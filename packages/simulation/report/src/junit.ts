@@ -1,14 +1,14 @@
 // The checks of a run as JUnit XML, which CI systems show beside the tests: a suite per scenario, a case per check.
 import { answerOf, paragraphText } from "./answer.ts";
-import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } from "./report.ts";
+import { type Check, isReportOk, outcomeOf, type Report, runVerdictOf, type Verdict } from "./report.ts";
 import { verdictOf } from "./summary.ts";
 
 /** A whole XML document, with a line break at its end. */
 export function renderJunit(report: Report): string {
-  const count = (outcome: CheckOutcome): number => report.checks.filter((check) => outcomeOf(check) === outcome).length;
+  const count = (outcome: Verdict): number => report.checks.filter((check) => outcomeOf(check) === outcome).length;
   const seconds = (report.durationMs / 1_000).toFixed(3);
   const name = escapeXml(`kvorum scenario ${report.scenario}`);
-  const counts = `tests="${report.checks.length}" failures="${count("failed")}" errors="0" skipped="${count("not_judged")}" time="${seconds}"`;
+  const counts = `tests="${report.checks.length}" failures="${count("failed")}" errors="0" skipped="${count("inconclusive")}" time="${seconds}"`;
   const output = [
     ...answerOf(report, { isComplete: true }).map(paragraphText),
     isReportOk(report) ? verdictOf(report) : `${verdictOf(report)} Repeat: ${report.command}`,
@@ -37,6 +37,7 @@ function propertiesOf(report: Report): readonly (readonly [name: string, value: 
     ["kvorum", report.versions.kvorum],
     ["node", report.versions.node],
     ["aborted", String(report.aborted)],
+    ["verdict", runVerdictOf(report)],
   ];
 }
 
@@ -44,18 +45,18 @@ function testCase(check: Check, scenario: string): string {
   const { name, detail, notJudged } = check;
   const open = `    <testcase classname="${escapeXml(scenario)}" name="${escapeXml(name)}" time="0"`;
   switch (outcomeOf(check)) {
-    case "holds":
+    case "passed":
       return `${open}/>`;
-    case "not_judged":
+    case "inconclusive":
       return `${open}>\n      <skipped message="${escapeXml(`${detail}; ${notJudged}`)}"/>\n    </testcase>`;
     case "failed":
       return `${open}>\n      <failure message="${escapeXml(detail)}" type="expectation">${escapeXml(`${name}: ${detail}`)}</failure>\n    </testcase>`;
   }
 }
 
-/** Also drops what XML 1.0 cannot represent: control characters and lone surrogates. */
+/** Also drops or replaces what XML 1.0 cannot represent: control characters, lone surrogates, U+FFFE and U+FFFF. */
 function escapeXml(text: string): string {
-  return [...text.toWellFormed()]
+  return [...text.toWellFormed().replace(/[\uFFFE\uFFFF]/g, "\uFFFD")]
     .filter((character) => character >= " " || /[\t\n\r]/.test(character))
     .map((character) => ESCAPES.get(character) ?? character)
     .join("");

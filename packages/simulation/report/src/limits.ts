@@ -29,7 +29,7 @@ export const EPISODE_DELAY_MS_MAX = 1_000;
 /** Scheduling delay dominates a percentile if its estimate is this share of the value. */
 export const SCHEDULING_DOMINANT_SHARE = 0.5;
 /** With fewer samples, a high percentile is simply the maximum, and a median has no 95% confidence interval. */
-export const PERCENTILE_SAMPLES_MIN = { min: 1, p50: 6, p90: 10, p99: 100, p999: 1_000, max: 1 } as const;
+export const PERCENTILE_SAMPLES_MIN = { min: 1, p50: 6, p90: 10, p95: 20, p99: 100, p999: 1_000, max: 1 } as const;
 /**
  * Sampling interval, in ms. Samples over sockets have a cost; on virtual time the longest link delay spans two samples.
  */

@@ -4,16 +4,16 @@ import { escapeControls } from "@kvorum/base";
 import { answerOf } from "./answer.ts";
 import { resultText } from "./cells.ts";
 import { checkTitle } from "./check-title.ts";
-import { exceptionLines, functionsTable } from "./functions.ts";
+import { exceptionLines, functionsTable, statusLines } from "./functions.ts";
 import { mediansTable, percentilesTable, regionKey, roundTripsNote } from "./medians.ts";
-import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } from "./report.ts";
+import { type Check, isReportOk, outcomeOf, type Report, runVerdictOf, type Verdict } from "./report.ts";
 import { detailsOf, failuresLine, regionSentence, schedulingLine, troublesOf, verdictOf } from "./summary.ts";
 
 /** Ends with a line break. */
 export function renderMarkdown(report: Report): string {
-  const checksThat = (outcome: CheckOutcome): readonly string[] =>
+  const checksThat = (outcome: Verdict): readonly string[] =>
     report.checks.filter((check) => outcomeOf(check) === outcome).map(checkLine);
-  const passedMark = failuresLine(report) === "" ? "✅" : "⚠️";
+  const passedMark = failuresLine(report) === "" && runVerdictOf(report) === "passed" ? "✅" : "⚠️";
   const functions = functionsTable(report);
   const sections = [
     `## ${isReportOk(report) ? passedMark : "❌"} ${escapeText(report.title)}: ${verdictOf(report)}`,
@@ -23,11 +23,12 @@ export function renderMarkdown(report: Report): string {
     ),
     report.aborted ? "The run was stopped early; its results are partial." : "",
     functions === null ? "" : table(functions.head, functions.rows, functions.labels),
+    ...statusLines(report).map(escapeText),
     list("Exceptions", exceptionLines(report)),
     ...medians(report),
     ...(report.warnings ?? []).map(escapeText),
     list("Failed", checksThat("failed")),
-    list("Inconclusive", checksThat("not_judged")),
+    list("Inconclusive", checksThat("inconclusive")),
     list(
       "Problems",
       report.regions.flatMap((row) => troublesOf(row).map((trouble) => `${row.region}: ${trouble}`)),

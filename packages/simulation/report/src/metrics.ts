@@ -1,5 +1,6 @@
 // Defines every metric once: its name, how to read it and its range from a report, and its labels. results.ts turns them
 // into rows. Almost every name is its path in report.json; docs/reference/measurements.md defines each.
+import { sumOf } from "@kvorum/base";
 import type { Distribution } from "@kvorum/measurements";
 import type { Bounds } from "./bounds.ts";
 import type { FunctionMetrics, FunctionRow } from "./function-schema.ts";
@@ -19,12 +20,13 @@ import {
   type UncertainRow,
 } from "./uncertainty.ts";
 
-export const PERCENTILES = ["min", "p50", "p90", "p99", "p999", "max"] as const;
+export const PERCENTILES = ["min", "p50", "p90", "p95", "p99", "p999", "max"] as const;
 export type Percentile = (typeof PERCENTILES)[number];
 export const PERCENTILE_SHARES: Readonly<Record<Percentile, number>> = {
   min: 0,
   p50: 0.5,
   p90: 0.9,
+  p95: 0.95,
   p99: 0.99,
   p999: 0.999,
   max: 1,
@@ -175,30 +177,60 @@ export const REGION_COUNTS = {
   "staleReads.readYourWrites": (row) => ifActive(row, row.staleReads.readYourWrites),
   "staleReads.monotonicReads": (row) => ifActive(row, row.staleReads.monotonicReads),
   "operations.succeeded": ({ operations }) => operations.succeeded,
-  "operations.failed": (row) => ifActive(row, row.operations.failed),
+  "operations.failed": (row) => (operationsIn([row]) === 0 ? null : row.operations.failed),
   "operations.failedPercent": ({ operations: { succeeded, failed } }) => percentOf(failed, failed + succeeded),
   probesUnseen: ({ probesUnseen, timeToVisibleMs }) =>
     timeToVisibleMs === null && probesUnseen === 0 ? null : probesUnseen,
 } satisfies MetricTable<CountedRow, number>;
 
 /** Null if the region's clients did nothing. */
-function ifActive({ operations }: RegionMetrics, count: number | undefined): number | null {
-  const isActive = operations.succeeded + operations.failed > 0;
+function ifActive(row: RegionMetrics, count: number | undefined): number | null {
+  const isActive =
+    row.operations.succeeded + row.operations.failed > 0 || row.staleReads.reads > 0;
   return isActive && count !== undefined ? count : null;
+}
+
+/** The operations of several regions together. */
+export const OPERATION_TOTALS = {
+  "operations.succeeded": (rows) =>
+    total(rows.map((row) => read(row, "operations.succeeded", row.operations.succeeded))),
+  "operations.failed": failedIn,
+  "operations.failedPercent": (rows) =>
+    combine([failedIn(rows)], ([count = 0]) => Math.min(100, (100 * count) / operationsIn(rows))),
+} satisfies MetricTable<readonly RegionMetrics[]>;
+
+function operationsIn(rows: readonly RegionMetrics[]): number {
+  return sumOf(rows, ({ operations }) => operations.succeeded + operations.failed);
+}
+
+function failedIn(rows: readonly RegionMetrics[]): Bounds | null {
+  return operationsIn(rows) === 0
+    ? null
+    : total(rows.map((row) => read(row, "operations.failed", row.operations.failed)));
 }
 
 /** A phase's row has no lost writes. */
 type CountedFunction = FunctionMetrics & Partial<Pick<FunctionRow, "lost">>;
 
-/** Scalar metrics of a function workload in one region. */
+/** Scalar metrics of a function workload, in one region or in several together. */
 export const FUNCTION_COUNTS = {
-  "function.succeeded": ({ functionMs }) => exactly(functionMs.count),
-  "function.failed": ({ functionMs, failed }) => (functionMs.count + failed === 0 ? null : exactly(failed)),
-  "function.failedPercent": (row) =>
-    read(row, "failedPercent", percentOf(row.failed, row.failed + row.functionMs.count)),
-  "function.roundTrips": (row) => read(row, "roundTrips.max", row.roundTrips?.max),
-  "function.lost": (row) => (row.functionMs.count === 0 && !row.lost ? null : read(row, "lost", row.lost)),
-} satisfies MetricTable<CountedFunction>;
+  "function.succeeded": (rows) => exactly(sumOf(rows, ({ functionMs }) => functionMs.count)),
+  "function.failed": (rows) => (endedIn(rows) === 0 ? null : exactly(sumOf(rows, ({ failed }) => failed))),
+  "function.failedPercent": (rows) =>
+    endedIn(rows) === 0 ? null : exactly((100 * sumOf(rows, ({ failed }) => failed)) / endedIn(rows)),
+  "function.conflicts": (rows) =>
+    rows.some(({ commits }) => commits) ? exactly(sumOf(rows, ({ conflicts = 0 }) => conflicts)) : null,
+  "function.roundTrips": (rows) => largest(rows.map((row) => read(row, "roundTrips.max", row.roundTrips?.max))),
+  "function.lost": (rows) =>
+    combine(
+      rows.map((row) => (row.functionMs.count === 0 && !row.lost ? null : read(row, "lost", row.lost))),
+      (counts) => sumOf(counts, (count) => count),
+    ),
+} satisfies MetricTable<readonly CountedFunction[]>;
+
+export function endedIn(rows: readonly FunctionMetrics[]): number {
+  return sumOf(rows, ({ functionMs, failed }) => functionMs.count + failed);
+}
 
 /** What one region lacks of the committed data: the worst sample. Another region may have it; see `atRiskAmong`. */
 export const EXPOSURE_METRICS = {
@@ -287,15 +319,10 @@ export const CLUSTER_METRICS = {
   "atRisk.ageMs": (run) => atRisk(run, "ageMs"),
   "atRisk.bytes": (run) => atRisk(run, "bytes"),
   "atRisk.entries": (run) => atRisk(run, "entries"),
-  "operations.failedPercent": ({ regions }) => {
-    const failed = total(regions.map((row) => read(row, "operations.failed", row.operations.failed)));
-    const all = regions.reduce((sum, { operations }) => sum + operations.succeeded, failed.value);
-    return combine([failed], ([count = 0]) => Math.min(100, (100 * count) / (all || 1)));
-  },
 } satisfies MetricTable<Measured>;
 
 /** What a client waits for. Watches and queue deliveries are not requests. */
-export const REQUEST_METRICS = [
+const REQUEST_METRICS = [
   "writeMs",
   "strongReadMs",
   "sessionReadMs",
@@ -305,15 +332,52 @@ export const REQUEST_METRICS = [
   "transactionMs",
 ] as const;
 
-function weightedLatencyMs({ regions }: Measured, percentile: Percentile): Bounds | null {
-  const parts = regions
-    .flatMap((row) => REQUEST_METRICS.map((name) => ({ row, name, count: sampleCountOf(row, name) })))
-    .filter(({ count }) => count > 0);
-  const all = parts.reduce((sum, { count }) => sum + count, 0);
-  const shares = parts.map(({ row, name, count }) =>
-    scaled(rangeOf(row, `${name}.${percentile}`, row[name][percentile]), count / all),
-  );
-  return all === 0 ? null : total(shares);
+interface OperationLatency {
+  readonly region: string;
+  /** A metric such as `writeMs`, or `NAME functionMs`. */
+  readonly name: string;
+  /** Including the failed operations. */
+  readonly count: number;
+  readonly latencyMs: Bounds;
+}
+
+/** What users waited for, by region and kind. A function counts as a whole, and its calls do not. */
+export function operationLatenciesOf(
+  { regions, functions = [], otherOperations }: Measured,
+  percentile: "p50" | "p99",
+): readonly OperationLatency[] {
+  const latencyOf = <Field extends string>(
+    row: UncertainRow & Record<NoInfer<Field>, Distribution>,
+    field: Field,
+  ): Bounds => rangeOf(row, `${field}.${percentile}`, row[field][percentile]);
+  const parts =
+    otherOperations === undefined
+      ? regions.flatMap((row) =>
+          REQUEST_METRICS.map((name) => ({
+            region: row.region,
+            name,
+            count: sampleCountOf(row, name),
+            latencyMs: latencyOf(row, name),
+          })),
+        )
+      : [
+          ...functions.map((row) => ({
+            region: row.region,
+            name: `${row.name} functionMs`,
+            count: endedIn([row]),
+            latencyMs: latencyOf(row, "functionMs"),
+          })),
+          ...otherOperations
+            .filter(({ name }) => REQUEST_METRICS.some((it) => it === name))
+            .map((row) => ({ ...row, count: row.latencyMs.count, latencyMs: latencyOf(row, "latencyMs") })),
+        ];
+  return parts.filter(({ count }) => count > 0);
+}
+
+function weightedLatencyMs(run: Measured, percentile: "p50" | "p99"): Bounds | null {
+  const parts = operationLatenciesOf(run, percentile);
+  const all = sumOf(parts, ({ count }) => count);
+  return all === 0 ? null : total(parts.map(({ count, latencyMs }) => scaled(latencyMs, count / all)));
 }
 
 function slowestFunctionMs({ functions = [] }: Measured, percentile: Percentile): Bounds | null {

@@ -59,7 +59,7 @@ const metricFields = {
       succeeded: countOf,
       failed: countOf,
       errors: z.record(z.string(), countOf).readonly(),
-      /** A latency's percentiles include these operations, and its `count` does not. Absent if none failed. */
+      /** A latency's percentiles include these operations and calls, and its `count` does not. Absent if none failed. */
       failedByMetric: z.record(z.string(), countOf).readonly().optional(),
     })
     .readonly(),

@@ -5,7 +5,7 @@ import { formatCount } from "@kvorum/base";
 import { answerOf } from "./answer.ts";
 import { resultText } from "./cells.ts";
 import { builtInTopicOf, checkTitle } from "./check-title.ts";
-import { exceptionLines, functionsTable } from "./functions.ts";
+import { exceptionLines, functionsTable, statusLines } from "./functions.ts";
 import { mediansTable, percentilesTable, regionKey, roundTripsNote } from "./medians.ts";
 import { outcomeOf, type Report } from "./report.ts";
 import { detailsOf, regionSentence, schedulingLine, troublesOf, verdictOf } from "./summary.ts";
@@ -97,7 +97,11 @@ function functionLines(report: Report, details: boolean, look: Look): readonly s
   });
   return table === null
     ? []
-    : [...tableLines(table.head, table.rows, table.labels, look), ...exceptions.map((line) => look.paint("red", line))];
+    : [
+        ...tableLines(table.head, table.rows, table.labels, look),
+        ...statusLines(report).flatMap((line) => wrap(line, look.columns)),
+        ...exceptions.map((line) => look.paint("red", line)),
+      ];
 }
 
 function detailSections(report: Report, look: Look): readonly (readonly string[])[] {
@@ -157,8 +161,8 @@ function checkLines(
   folded: "none" | "built-in" | "all",
   { paint, columns }: Look,
 ): readonly string[] {
-  const marks = { holds: paint("green", "✓"), failed: paint("red", "✗"), not_judged: paint("yellow", "?") };
-  const passed = checks.filter((check) => outcomeOf(check) === "holds");
+  const marks = { passed: paint("green", "✓"), failed: paint("red", "✗"), inconclusive: paint("yellow", "?") };
+  const passed = checks.filter((check) => outcomeOf(check) === "passed");
   const topics = folded === "none" ? [] : passed.flatMap(({ name }) => builtInTopicOf(name) ?? []);
   const shown = checks.filter(
     (check) =>
@@ -173,7 +177,7 @@ function checkLines(
   ];
   const lines = [
     ...shown.map((check) => [marks[outcomeOf(check)], `${checkTitle(check.name)}: ${check.detail}`] as const),
-    ...(together.length === 0 ? [] : [[marks.holds, together.join(", and the ")] as const]),
+    ...(together.length === 0 ? [] : [[marks.passed, together.join(", and the ")] as const]),
   ];
   return lines.flatMap(([mark, text]) => wrap(text, columns - 2).map((line, i) => `${i === 0 ? mark : " "} ${line}`));
 }

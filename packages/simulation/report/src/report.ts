@@ -4,7 +4,7 @@ import { ROUND_TRIP_ORIGINS } from "@kvorum/wan";
 import { z } from "zod";
 import { answerSchema } from "./citations.ts";
 import { countOf, distributionSchema, ms } from "./distribution-schema.ts";
-import { functionMetricsSchema, functionSchema } from "./function-schema.ts";
+import { functionMetricsSchema, functionSchema, otherOperationsSchema } from "./function-schema.ts";
 import { regionMetricsSchema, regionSchema } from "./region-schema.ts";
 import { seriesSchema } from "./series-schema.ts";
 import { timeAboveSchema } from "./time-above.ts";
@@ -85,6 +85,10 @@ const roundTripSchema = z
   .strictObject({ a: z.string(), b: z.string(), rttMs: ms, origin: z.enum(ROUND_TRIP_ORIGINS) })
   .readonly();
 
+const verdictSchema = z.enum(["passed", "failed", "inconclusive"]);
+/** Of a check, a run, a set of seeds or a point of a sweep. */
+export type Verdict = z.output<typeof verdictSchema>;
+
 const checkSchema = z
   .strictObject({
     name: z.string(),
@@ -96,19 +100,18 @@ const checkSchema = z
     detail: z.string(),
     /** Why the check is inconclusive. */
     notJudged: z.string().optional(),
+    /** For programs. Absent from the reports of earlier releases, so readers use `outcomeOf`. */
+    verdict: verdictSchema.optional(),
   })
   .readonly();
 /** The result of checking one metric against its expectation. */
 export type Check = z.output<typeof checkSchema>;
 
-/** The outcome of a check. */
-export type CheckOutcome = "holds" | "failed" | "not_judged";
-
-export function outcomeOf({ ok, notJudged }: Check): CheckOutcome {
+export function outcomeOf({ ok, notJudged }: Check): Verdict {
   if (notJudged !== undefined) {
-    return "not_judged";
+    return "inconclusive";
   }
-  return ok ? "holds" : "failed";
+  return ok ? "passed" : "failed";
 }
 
 /**
@@ -282,10 +285,14 @@ export const reportSchema = z
     workloads: z.array(workloadRowSchema).readonly(),
     /** Absent without function workloads. */
     functions: z.array(functionSchema).readonly().optional(),
+    /** Set beside `functions`, except by release 0.7, which counted each call of a function as an operation. */
+    otherOperations: z.array(otherOperationsSchema).readonly().optional(),
     series: seriesSchema,
     staleGroups: z.array(staleGroupSchema).readonly(),
     spaceTimes: z.array(spaceTimeSchema).readonly(),
     checks: z.array(checkSchema).readonly(),
+    /** The worst of the checks. Absent from the reports of earlier releases. */
+    verdict: verdictSchema.optional(),
   })
   .readonly();
 
@@ -314,6 +321,7 @@ export type Measured = Pick<
   | "failovers"
   | "workloads"
   | "functions"
+  | "otherOperations"
   | "series"
   | "staleGroups"
   | "spaceTimes"
@@ -322,4 +330,33 @@ export type Measured = Pick<
 /** Whether no check failed. */
 export function isReportOk(report: Report): boolean {
   return report.checks.every((check) => check.ok);
+}
+
+export function worstVerdict(verdicts: readonly Verdict[]): Verdict {
+  return (["failed", "inconclusive"] as const).find((it) => verdicts.includes(it)) ?? "passed";
+}
+
+export function runVerdictOf({ checks }: Pick<Report, "checks">): Verdict {
+  return worstVerdict(checks.map(outcomeOf));
+}
+
+/** Sets the verdicts of a run and of its checks. If `isStrict`, an inconclusive check fails. */
+export function withVerdicts(report: Report, { isStrict }: { readonly isStrict: boolean }): Report {
+  const checks = report.checks.map(
+    (check): Check =>
+      isStrict && check.notJudged !== undefined
+        ? {
+            name: check.name,
+            ok: false,
+            detail: `${check.detail}; ${check.notJudged} (fails with --strict)`,
+            verdict: "failed",
+          }
+        : { ...check, verdict: outcomeOf(check) },
+  );
+  return {
+    ...report,
+    checks,
+    verdict: runVerdictOf({ checks }),
+    command: `${report.command}${isStrict ? " --strict" : ""}`,
+  };
 }

@@ -1,5 +1,6 @@
 // A report as one list of results, each with its range. Expectations filter the list, sweeps and seeds group it, comparisons join it,
 // and tables and sentences show it, so none of them can take an estimate for an exact number.
+import type { Distribution } from "@kvorum/measurements";
 import type { Bounds } from "./bounds.ts";
 import type { FunctionMetrics } from "./function-schema.ts";
 import {
@@ -9,8 +10,10 @@ import {
   FUNCTION_COUNTS,
   LINK_METRICS,
   type MetricTable,
+  OPERATION_TOTALS,
   OUTAGE_METRICS,
   PERCENTILES,
+  type Percentile,
   RECOVERY_METRICS,
   REGION_COUNTS,
   REGION_METRICS,
@@ -89,11 +92,15 @@ function resultsOf(report: Measured): readonly Result[] {
     ),
     ...[{ name: "", regions, links, regionLinks }, ...phases].flatMap((part) => [
       ...part.regions.flatMap((row) => regionResults(row, part.name)),
+      ...rowsOf(OPERATION_TOTALS, part.regions, { phase: part.name }),
       ...linkResults(report, part, part.name),
     ]),
-    ...[{ name: "", functions: report.functions }, ...phases].flatMap(({ name: phase, functions = [] }) =>
-      functions.flatMap((row) => functionResults(row, phase)),
-    ),
+    ...[{ name: "", functions: report.functions }, ...phases].flatMap(({ name: phase, functions = [] }) => [
+      ...functions.flatMap((row) => functionResults(row, phase)),
+      ...[...Map.groupBy(functions, ({ name }) => name)].flatMap(([subject, rows]) =>
+        rowsOf(FUNCTION_COUNTS, rows, { phase, subject }),
+      ),
+    ]),
     ...backlogResults(report),
     ...(report.timesAbove ?? []).map((row) => ({
       ...{ name: "timeAboveMs", region: row.region, phase: row.phase ?? "", subject: timeAboveSubject(row) },
@@ -123,6 +130,11 @@ function outageResults(report: Measured, own: Measured["outages"], subject: stri
   );
 }
 
+/** The reports of earlier releases have no p95. */
+function percentilesOf(distribution: Distribution): readonly (readonly [Percentile, number])[] {
+  return PERCENTILES.flatMap((it) => (distribution[it] === undefined ? [] : [[it, distribution[it]] as const]));
+}
+
 function regionResults(row: RegionMetrics, phase: string): readonly Result[] {
   const resultOf = (name: string, value: number, path = name): Result => ({
     ...{ name, region: row.region, phase, subject: "" },
@@ -134,8 +146,8 @@ function regionResults(row: RegionMetrics, phase: string): readonly Result[] {
       return [];
     }
     const counts = { count: sampleCountOf(row, name), failed: row.operations.failedByMetric?.[name] ?? 0 };
-    const percentiles = (counts.count === 0 ? [] : PERCENTILES).map((it) => ({
-      ...resultOf(`${name}.${it}`, distribution[it]),
+    const percentiles = (counts.count === 0 ? [] : percentilesOf(distribution)).map(([it, value]) => ({
+      ...resultOf(`${name}.${it}`, value),
       samples: { ...counts, caveats: row.caveats?.[`${name}.${it}`] ?? [] },
     }));
     return [resultOf(`${name}.count`, distribution.count), ...percentiles];
@@ -155,19 +167,19 @@ function functionResults(row: FunctionMetrics, phase: string): readonly Result[]
   const { functionMs, failed } = row;
   const scope = { region: row.region, phase, subject: row.name };
   const count = functionMs.count + failed;
-  const percentiles = (count === 0 ? [] : PERCENTILES).map((it) => {
+  const percentiles = (count === 0 ? [] : percentilesOf(functionMs)).map(([it, value]) => {
     const name = `functionMs.${it}`;
     return {
       name,
       ...scope,
-      ...rangeOf(row, name, functionMs[it]),
+      ...rangeOf(row, name, value),
       samples: { count, failed, caveats: row.caveats[name] ?? [] },
     };
   });
   return [
     { name: "functionMs.count", ...scope, ...exactly(functionMs.count) },
     ...percentiles,
-    ...rowsOf(FUNCTION_COUNTS, row, scope),
+    ...rowsOf(FUNCTION_COUNTS, [row], scope),
   ];
 }
 

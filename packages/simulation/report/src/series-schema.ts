@@ -11,6 +11,8 @@ const clientPoint = z
     atMs: ms,
     succeeded: countOf,
     failed: countOf,
+    /** Calls that failed within a script's functions, which may have handled that. Absent if there are none. */
+    failedCalls: countOf.optional(),
     /** Percentiles of the operations that ended in this bucket; null if there were none. */
     writeMsP50: ms.nullable(),
     writeMsP99: ms.nullable(),

@@ -45,8 +45,9 @@ function slowPeriodsOf(
   const isInFault = ({ atMs }: Sample): boolean =>
     injected.some((it) => it.atMs < atMs + bucketMs && atMs < (it.endedAtMs ?? Infinity) + EPISODE_DELAY_MS_MAX);
   // An outage or failures say more than the latency that they cause.
-  const isExplained = ({ atMs, failed }: Sample): boolean =>
-    failed > 0 || outages.some((it) => it.atMs < atMs + bucketMs && atMs < it.atMs + (it.rtoMs ?? Infinity));
+  const isExplained = ({ atMs, failed, failedCalls = 0 }: Sample): boolean =>
+    failed + failedCalls > 0 ||
+    outages.some((it) => it.atMs < atMs + bucketMs && atMs < it.atMs + (it.rtoMs ?? Infinity));
   const before = samples.slice(0, Math.max(0, samples.findIndex(isInFault)));
   const calm = before.length > 0 ? before : samples.filter((it) => !isInFault(it));
   const usualMs = medianOf(calm.map(({ medianMs }) => medianMs)) ?? Infinity;

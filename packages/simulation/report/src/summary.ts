@@ -78,7 +78,7 @@ export function detailsOf(report: Report): readonly { readonly label: string; re
 
 function checksSentence({ checks }: Report): string {
   const failed = checks.filter((check) => outcomeOf(check) === "failed").length;
-  const notJudged = checks.filter((check) => outcomeOf(check) === "not_judged");
+  const notJudged = checks.filter((check) => outcomeOf(check) === "inconclusive");
   const total = formatCount(checks.length, "check");
   const [first] = notJudged;
   if (first === undefined) {
@@ -200,7 +200,10 @@ export function regionSentence({ region }: RegionMetrics, report: Report): strin
 
 /** What went wrong for the clients of a region; empty when nothing did. */
 export function troublesOf(row: RegionMetrics): readonly string[] {
-  const { failed, errors } = row.operations;
+  const { failed, errors, failedByMetric = {} } = row.operations;
+  // A function may handle a failed call. The counts of a sampled run, which has no functions, are rounded separately.
+  const failedCalls =
+    row.uncertainty === undefined ? Object.values(failedByMetric).reduce((sum, it) => sum + it, 0) : 0;
   const codes = Object.entries(errors).map(
     ([code, count]) => `${code} ${withMargin(row, `operations.errors.${code}`, count, String)}`,
   );
@@ -210,6 +213,7 @@ export function troublesOf(row: RegionMetrics): readonly string[] {
       ? [`up to ${formatCount(failedMax, "operation")} outside the sample may have failed`]
       : []),
     ...(failed > 0 ? [`${countIn(row, "operations.failed", failed, "operation")} failed (${codes.join(", ")})`] : []),
+    ...(failedCalls > failed - (errors.function_failed ?? 0) ? [`${formatCount(failedCalls, "call")} failed`] : []),
     ...(row.probesUnseen > 0 ? [`${countIn(row, "probesUnseen", row.probesUnseen, "probe")} not seen in time`] : []),
     ...(row.unmeasured === undefined ? [] : unmeasuredLines(row.unmeasured)),
   ];

@@ -24,6 +24,9 @@ export {
   reportSchema,
   type TwoSampleDistance,
   twoSampleDistance,
+  type Verdict,
+  withVerdicts,
+  worstVerdict,
   writeReport,
 } from "@kvorum/report";
 export { formatExpectation } from "./expectation/verify-expectation.ts";
@@ -39,6 +42,7 @@ export { type RunOptions, runScenario } from "./run/run-scenario.ts";
 export type { ScenarioInput } from "./schema/scenario-fields.ts";
 export { findRegionProblems, withClientsOf } from "./schema/scenario-regions.ts";
 export { type Scenario, scenarioJsonSchema } from "./schema/scenario-schema.ts";
+export type { ScriptHook } from "./schema/script-hook.ts";
 export type { Stage, StageCheck } from "./script/stage.ts";
 export type { StageProbe } from "./script/stage-probe.ts";
 export {

@@ -90,6 +90,10 @@ export const IN_FLIGHT_MAX = 10_000;
 export const FUNCTION_RUN = { operationsMax: 500_000, durationMsMax: 6 * 3_600_000 } as const;
 /** How long after the last phase a workload's function may still return, in ms: several calls that each run into their timeout. */
 export const FUNCTION_GRACE_MS = 30_000;
+/** How long a script's setup or teardown may take, in ms: tens of thousands of calls in sequence within the primary region. */
+export const SCRIPT_HOOK_MS_MAX = 300_000;
+/** The queues count as drained when no handler has run for this long, in ms: several of the longest round trips. */
+export const QUEUE_IDLE_MS = 2_000;
 /** Kinds of exception that a report lists per function and region. More would not be read. */
 export const EXCEPTION_KINDS_MAX = 10;
 /** An assertion's message may hold two whole objects, and a report shows it in one line. */

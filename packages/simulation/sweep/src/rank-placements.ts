@@ -1,6 +1,7 @@
 // Ranks sets of a primary region and replica regions by the latency that round-trip times alone imply, so that only the best few need
 // to be simulated. Sets are grown by one region at a time, and the best of each size are kept.
 
+import type { FunctionRow } from "@kvorum/report";
 import type { Scenario } from "@kvorum/scenario";
 import { expectedArrivals, planRun, primaryRoundTripsOf } from "@kvorum/scenario/internals";
 import {
@@ -31,6 +32,21 @@ export interface PlacementRanking {
   readonly closeSets: number;
   /** Whether every set was calculated. */
   readonly isExhaustive: boolean;
+}
+
+interface PlacementQuestion {
+  readonly candidates: readonly string[];
+  readonly replicas: number;
+  /** From a run of the scenario, if it has function workloads. */
+  readonly functions?: readonly FunctionRow[];
+}
+
+/** The round trips that an operation waits for in sequence. */
+interface RoundTrips {
+  readonly toPrimary: number;
+  readonly toNearest: number;
+  /** Those of `toNearest` that go to the primary region if the replica is too far from it to meet their bound. */
+  readonly bounded?: { readonly count: number; readonly maxStalenessMs: number };
 }
 
 interface Candidate extends Placement {
@@ -73,9 +89,9 @@ export function defaultCandidates({ workloads }: Scenario, topology: Topology): 
 export function rankPlacements(
   scenario: Scenario,
   topology: Topology,
-  { candidates, replicas }: { readonly candidates: readonly string[]; readonly replicas: number },
+  { candidates, replicas, functions = [] }: PlacementQuestion,
 ): PlacementRanking {
-  const evaluate = createEvaluator(scenario, topology, candidates);
+  const evaluate = createEvaluator(scenario, topology, candidates, functions);
   const bySize: (readonly Candidate[])[] = [];
   let sets = candidates.map((primary) => [primary]);
   let isExhaustive = true;
@@ -113,6 +129,7 @@ function createEvaluator(
   scenario: Scenario,
   topology: Topology,
   candidates: readonly string[],
+  functions: readonly FunctionRow[],
 ): (regions: readonly string[]) => Candidate {
   const matrix = createLatencyMatrix(topology);
   const rttsFrom = (from: string): ReadonlyMap<string, number> =>
@@ -120,7 +137,7 @@ function createEvaluator(
   const between = new Map(candidates.map((from) => [from, rttsFrom(from)]));
   const recorded = planRun(scenario).phases.filter((phase) => phase.recorded);
   const loads = scenario.workloads.map((workload) => ({
-    ...primaryRoundTripsOf(workload),
+    ...roundTripsOf(workload, functions),
     count: expectedArrivals(workload, recorded).count,
     rtts: rttsFrom(workload.clientRegion),
   }));
@@ -129,15 +146,34 @@ function createEvaluator(
     regions.reduce((least, region) => Math.min(least, rtts?.get(region) ?? least), Number.MAX_VALUE);
   return (regions) => {
     const [primary = "", ...others] = regions;
-    const sumMs = loads.reduce(
-      (sum, { count, toPrimary, toNearest, rtts }) =>
-        sum + count * (toPrimary * nearestMs(rtts, [primary]) + toNearest * nearestMs(rtts, regions)),
-      0,
-    );
+    const sumMs = loads.reduce((sum, { count, toPrimary, toNearest, bounded, rtts }) => {
+      const [primaryMs, replicaMs] = [nearestMs(rtts, [primary]), nearestMs(rtts, regions)];
+      const isTooStale =
+        bounded !== undefined &&
+        nearestMs(
+          between.get(primary),
+          regions.filter((it) => rtts.get(it) === replicaMs),
+        ) > bounded.maxStalenessMs;
+      const forwarded = isTooStale ? bounded.count : 0;
+      return sum + count * ((toPrimary + forwarded) * primaryMs + (toNearest - forwarded) * replicaMs);
+    }, 0);
     return {
       regions,
       latencyMs: Math.round((1e3 * sumMs) / total) / 1e3,
       nearestReplicaMs: nearestMs(between.get(primary), others),
     };
+  };
+}
+
+function roundTripsOf(workload: Scenario["workloads"][number], functions: readonly FunctionRow[]): RoundTrips {
+  const row = functions.find(({ name, region }) => name === workload.name && region === workload.clientRegion);
+  if (workload.kind !== "function" || row?.sequentialCalls === undefined) {
+    return primaryRoundTripsOf(workload);
+  }
+  const { all, strong, strongOrBounded, maxStalenessMs } = row.sequentialCalls;
+  return {
+    toPrimary: strong,
+    toNearest: all - strong,
+    ...(maxStalenessMs !== null && { bounded: { count: strongOrBounded - strong, maxStalenessMs } }),
   };
 }

@@ -5,12 +5,15 @@ import {
   findResult,
   isReportOk,
   type LinkRow,
+  operationLatenciesOf,
+  outcomeOf,
   paragraphText,
   type RegionRow,
   type Report,
   type Result,
   regionSummaryOf,
   type Saturation,
+  type Verdict,
 } from "@kvorum/report";
 import type { Settings } from "@kvorum/scenario/settings";
 import type { RoundTrip } from "@kvorum/wan";
@@ -27,11 +30,14 @@ export interface SweepPoint {
   readonly values: Settings;
   /** At least half of the seeds overloaded a link, a CPU or a disk. */
   readonly saturated: boolean;
-  /** More than half of the seeds passed every check. */
+  /** More than half of the seeds failed no check. */
   readonly ok: boolean;
+  /** Failed unless `ok`; otherwise inconclusive if a check was under any seed. */
+  readonly verdict: Verdict;
   readonly seeds: readonly number[];
   /** Every check that failed under any seed; the detail is that of the first. */
   readonly failures: readonly { readonly name: string; readonly detail: string; readonly seeds: readonly number[] }[];
+  readonly inconclusive: SweepPoint["failures"];
   /** Why the latencies of a run on processes are unreliable; null if all are reliable. */
   readonly busy: string | null;
   readonly metrics: readonly PointMetric[];
@@ -42,6 +48,11 @@ export interface SweepPoint {
   /** The worst ones, in the words of that report. */
   readonly episodes: readonly string[];
   readonly saturation: readonly Saturation[];
+  /** The parts of the weighted median latency. */
+  readonly operations: readonly (Pick<Result, "region" | "name"> & {
+    readonly count: number;
+    readonly p50Ms: number;
+  })[];
   readonly regions: readonly RegionRow[];
   readonly links: readonly LinkRow[];
   readonly roundTrips: readonly RoundTrip[];
@@ -61,9 +72,8 @@ export function summarizePoint(values: Settings, unordered: readonly Report[]): 
     .toSorted((a, b) => lagMsOf(a) - lagMsOf(b));
   const median = mustExist(typical[Math.floor((typical.length - 1) / 2)], "a run");
   const { seed, saturation = [], regions, links, roundTrips = [], warnings = [] } = median;
-  const failed = reports.flatMap((report) =>
-    report.checks.filter(({ ok }) => !ok).map((check) => ({ ...check, seed: report.seed })),
-  );
+  const ok = reports.filter(isReportOk).length * 2 > reports.length;
+  const inconclusive = checksWith("inconclusive", reports);
   const byMetric = [
     ...Map.groupBy(reports.flatMap(sweptResultsOf), ({ region, name }) => `${region} ${name}`).values(),
   ];
@@ -71,13 +81,11 @@ export function summarizePoint(values: Settings, unordered: readonly Report[]): 
   return {
     values,
     saturated,
-    ok: reports.filter(isReportOk).length * 2 > reports.length,
+    ok,
+    verdict: ok ? (inconclusive.length > 0 ? "inconclusive" : "passed") : "failed",
     seeds: reports.map((report) => report.seed),
-    failures: [...Map.groupBy(failed, ({ name }) => name)].map(([name, checks]) => ({
-      name,
-      detail: checks[0]?.detail ?? "",
-      seeds: checks.map((check) => check.seed),
-    })),
+    failures: checksWith("failed", reports),
+    inconclusive,
     busy: reports.find(({ busy }) => busy !== undefined)?.busy ?? null,
     metrics: byMetric.filter((samples) => !samples.some(isUnbounded)).map(estimate),
     unbounded: byMetric
@@ -86,6 +94,12 @@ export function summarizePoint(values: Settings, unordered: readonly Report[]): 
     seed,
     episodes: answerOf(median, { isComplete: false }).flatMap((it) => (it.episode ? paragraphText(it) : [])),
     saturation,
+    operations: operationLatenciesOf(median, "p50").map(({ region, name, count, latencyMs }) => ({
+      region,
+      name,
+      count,
+      p50Ms: latencyMs.value,
+    })),
     regions,
     links,
     roundTrips,
@@ -104,6 +118,17 @@ export function isPassing(point: SweepPoint): boolean {
 
 export function isUnboundedAt({ unbounded }: SweepPoint, name: string): boolean {
   return unbounded.some((metric) => metric.name === name && metric.region === "");
+}
+
+function checksWith(verdict: Verdict, reports: readonly Report[]): SweepPoint["failures"] {
+  const all = reports.flatMap(({ checks, seed }) =>
+    checks.filter((check) => outcomeOf(check) === verdict).map((check) => ({ ...check, seed })),
+  );
+  return [...Map.groupBy(all, ({ name }) => name)].map(([name, checks]) => ({
+    name,
+    detail: checks[0]?.notJudged ?? checks[0]?.detail ?? "",
+    seeds: checks.map(({ seed }) => seed),
+  }));
 }
 
 function sweptResultsOf(report: Report): readonly Result[] {

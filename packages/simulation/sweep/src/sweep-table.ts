@@ -81,8 +81,9 @@ export function renderSweepCsv({ settings, points }: Sweep): string {
     ...settings.map(({ path }) => path),
     ...["saturated", "ok", "seeds", "lagGrowthMsPerSecond"],
     ...labels.flatMap((label) => [label, `${label}.low`, `${label}.high`]),
+    "verdict",
   ];
-  const rows = points.map(({ values, saturated, ok, seeds, saturation, metrics, unbounded }) => [
+  const rows = points.map(({ values, saturated, ok, seeds, saturation, metrics, unbounded, verdict }) => [
     ...settings.map(({ path }) => values[path]),
     ...[saturated, ok, seeds.length, saturation[0]?.lagGrowthMsPerSecond ?? 0],
     ...labels.flatMap((label) => {
@@ -91,6 +92,7 @@ export function renderSweepCsv({ settings, points }: Sweep): string {
         ? [Infinity, null, null]
         : [metric?.mean, metric?.low, metric?.high];
     }),
+    verdict,
   ]);
   return [head, ...rows].map((cells) => `${cells.map(csvCell).join(",")}\r\n`).join("");
 }

@@ -1,7 +1,7 @@
 // The result of a sweep, as sweep.json has it, and its findings as sentences.
 
 import { formatCount, formatMs, formatPercent, sumOf } from "@kvorum/base";
-import { checkTitle, formatRange, formatTimeAbove, REQUEST_METRICS } from "@kvorum/report";
+import { checkTitle, formatRange, formatTimeAbove } from "@kvorum/report";
 import {
   magnitudeOf,
   PLACEMENT_PATH,
@@ -96,9 +96,9 @@ function isWithinTableError(point: SweepPoint, best: SweepPoint): boolean {
  * standard errors of the difference between two candidates, for Poisson arrivals.
  */
 function noiseMsOf(point: SweepPoint, best: SweepPoint): number {
-  const parts = best.regions.flatMap((row) => {
-    const other = point.regions.find(({ region }) => region === row.region) ?? row;
-    return REQUEST_METRICS.map((name) => ({ count: row[name].count, differenceMs: other[name].p50 - row[name].p50 }));
+  const parts = best.operations.map(({ region, name, count, p50Ms }) => {
+    const other = point.operations.find((it) => it.region === region && it.name === name);
+    return { count, differenceMs: (other?.p50Ms ?? p50Ms) - p50Ms };
   });
   const total = sumOf(parts, ({ count }) => count);
   const meanMs = sumOf(parts, ({ count, differenceMs }) => count * differenceMs) / total;
@@ -122,6 +122,7 @@ export function findingsOf(sweep: Sweep): readonly string[] {
     ...gainLines(sweep),
     ...(boundary === null ? episodeLines(points) : []),
     ...(boundary === null && !isPlacement(sweep) ? failureLines(points) : []),
+    ...(isPlacement(sweep) ? scriptFailureLines(points) : inconclusiveLines(points)),
     ...unboundedLines(points),
     ...roundTripLines(points),
     ...warningLines(points),
@@ -131,11 +132,12 @@ export function findingsOf(sweep: Sweep): readonly string[] {
 
 /** A word or two for a table. */
 export function outcomeText(point: SweepPoint): string {
-  const { saturated, ok, failures } = point;
+  const { saturated, ok, verdict, failures } = point;
+  const text = { passed: "ok", failed: "fails", inconclusive: "inconclusive" }[verdict];
   if (saturated && findMetric(point, "timeAboveMs") !== undefined) {
-    return `${isPassing(point) ? "ok" : "fails"}, saturated`;
+    return `${text}, saturated`;
   }
-  return saturated ? "saturated" : !ok ? "fails" : failures.length > 0 ? "some seeds fail" : "ok";
+  return saturated ? "saturated" : ok && failures.length > 0 ? "some seeds fail" : text;
 }
 
 /** What an objective on the time above a threshold still tolerates. A ramp's multiplier is growth over the traffic in its file. */
@@ -161,10 +163,14 @@ function boundaryLines({ settings, points }: Sweep, boundary: Boundary): readonl
   const { path = "", values = [] } = settings[0] ?? {};
   const reasonsAt = (value: SettingValue | undefined): readonly string[] =>
     points.filter((point) => point.values[path] === value).flatMap(reasonsOf);
+  const passesAt = (tried: readonly SettingValue[]): string =>
+    points.some((it) => tried.includes(it.values[path] ?? "") && it.verdict === "inconclusive")
+      ? "does not fail"
+      : "passes";
   if (boundary.outcome !== "found") {
     const where = `at all ${values.length} values tried from ${values[0]} to ${values.at(-1)}`;
     return boundary.outcome === "always_passes"
-      ? [`No breaking point: the scenario passes ${where}. Widen the range, or add expectations.`]
+      ? [`No breaking point: the scenario ${passesAt(values)} ${where}. Widen the range, or add expectations.`]
       : [`No breaking point: the scenario fails ${where}.`, ...reasonsAt(values[0])];
   }
   const { value, passes, monotonic, otherChanges, untriedAbove } = boundary;
@@ -173,7 +179,7 @@ function boundaryLines({ settings, points }: Sweep, boundary: Boundary): readonl
   const untried =
     untriedAbove === undefined ? "" : " Higher ones were not tried, since they add load to a saturated cluster.";
   return [
-    `The scenario begins to fail when ${path} ${direction} to ${value}; it passes at ${passes}.`,
+    `The scenario begins to fail when ${path} ${direction} to ${value}; it ${passesAt([passes])} at ${passes}.`,
     ...(monotonic ? [] : [`The result is not monotonic: the outcome also changes ${others}.`]),
     ...reasonsAt(value),
     `Values tried: ${values.join(", ")}.${untried}`,
@@ -284,7 +290,7 @@ function unboundedLines(points: readonly SweepPoint[]): readonly string[] {
     const more = others.length === 0 ? "" : ` and ${formatCount(others.length, "more point")}`;
     return first === undefined
       ? []
-      : `The ${heading} ${name.startsWith("weightedLatencyMs") ? "is among failed operations" : "did not end within the run"} at ${settingsText(first.values)}${more}; charts omit it.`;
+      : `The ${heading} ${/^(weightedLatency|function)Ms/.test(name) ? "is among failed operations" : "did not end within the run"} at ${settingsText(first.values)}${more}; charts omit it.`;
   });
 }
 
@@ -294,6 +300,27 @@ function failureLines(points: readonly SweepPoint[]): readonly string[] {
   return all
     .filter(({ failure }, i) => all.findIndex((other) => other.failure.name === failure.name) === i)
     .map(({ point, failure }) => failureText(point, failure));
+}
+
+/** Expectations are written for one placement, but a script's assertions apply to all. */
+function scriptFailureLines(points: readonly SweepPoint[]): readonly string[] {
+  return failureLines(
+    points.map((point) => ({
+      ...point,
+      failures: point.failures.filter(({ name }) => /^(script:|function) /.test(name)),
+    })),
+  );
+}
+
+/** Each inconclusive check, at the first point where it is. */
+function inconclusiveLines(points: readonly SweepPoint[]): readonly string[] {
+  const all = points.flatMap((point) => point.inconclusive.map((check) => ({ point, ...check })));
+  return all
+    .filter(({ name }, i) => all.findIndex((other) => other.name === name) === i)
+    .map(
+      ({ point, name, detail, seeds }) =>
+        `Inconclusive at ${settingsText(point.values)} under ${seeds.length} of ${point.seeds.length} seeds: ${checkTitle(name)}: ${detail}.`,
+    );
 }
 
 function reasonsOf(point: SweepPoint): readonly string[] {

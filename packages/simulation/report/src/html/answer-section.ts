@@ -3,7 +3,7 @@
 import { type Markup, markup, regionClass, ScrollArea } from "@kvorum/drawing";
 import { answerOf, type Paragraph } from "../answer.ts";
 import { resultText } from "../cells.ts";
-import { exceptionLines, functionsTable } from "../functions.ts";
+import { exceptionLines, functionsTable, statusLines } from "../functions.ts";
 import { EPISODES_SHOWN_MAX } from "../limits.ts";
 import { mediansTable, regionKey, roundTripsNote } from "../medians.ts";
 import type { Report } from "../report.ts";
@@ -53,7 +53,7 @@ export function functionsSection(report: Report): Markup | null {
   return markup`${ScrollArea({
     name: "Functions",
     children: markup`<table class="medians"><thead><tr>${headings}</tr></thead><tbody>${body}</tbody></table>`,
-  })}<p class="note">From a function's scheduled start until it returns. Round trips are its calls to the primary region.</p>${exceptionLines(report).map((line) => markup`<p class="note bad">${line}</p>`)}`;
+  })}<p class="note">From a function's scheduled start until it returns. Round trips are its calls to the primary region.</p>${statusLines(report).map((line) => markup`<p class="note">${line}</p>`)}${exceptionLines(report).map((line) => markup`<p class="note bad">${line}</p>`)}`;
 }
 
 export function mediansSection(report: Report): Markup {

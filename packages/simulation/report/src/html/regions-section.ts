@@ -3,7 +3,7 @@
 import { formatMs } from "@kvorum/base";
 import { type Markup, markup, regionClass, ScrollArea } from "@kvorum/drawing";
 import { legendOf } from "../caveats.ts";
-import { markedText, resultText } from "../cells.ts";
+import { markedText, NOT_MEASURED, resultText } from "../cells.ts";
 import { isMeasured, PERCENTILES, REGION_METRICS } from "../metrics.ts";
 import type { RegionMetrics } from "../region-schema.ts";
 import type { Report } from "../report.ts";
@@ -20,7 +20,8 @@ export function regionsSection(report: Report): Markup {
     ...regions.flatMap((row) => troublesOf(row).map((trouble) => `${row.region}: ${trouble}.`)),
   ];
   const quorum = markup`<tbody><tr><th scope="row">leaders</th><th scope="row" class="metric">append until durable on two</th><td>${count("quorumMs.count", quorumMs.count)}</td>${PERCENTILES.map(
-    (it) => markup`<td>${metricValue({ path: `quorumMs.${it}`, value: quorumMs[it], format: formatMs })}</td>`,
+    (it) =>
+      markup`<td>${quorumMs[it] === undefined ? NOT_MEASURED : metricValue({ path: `quorumMs.${it}`, value: quorumMs[it], format: formatMs })}</td>`,
   )}</tr></tbody>`;
   return markup`<p class="note">Of the whole run. Workloads are open-loop: latency counts from an operation's scheduled start. A script's own calls count from when it makes them. Each metric is defined next to its <a href="#distributions">distribution</a>.</p>
 ${metricsTable(report, { name: "Metrics of the run", rows: regions, path: "regions", phase: "" }, isMeasured(quorumMs) ? quorum : null)}
@@ -63,8 +64,9 @@ function metricsTable(report: Report, { name, rows, path, phase }: MetricsTable,
     const distributions = REGION_METRICS.flatMap(({ name: metric, heading }) => {
       const results = PERCENTILES.flatMap((it) => find(`${metric}.${it}`) ?? []);
       shown.push(...results);
-      const cells = results.map(
-        (it) => markup`<td>${metricValue({ path: `${at}.${it.name}`, value: it.value, text: markedText(it) })}</td>`,
+      const cells = PERCENTILES.map((it) => find(`${metric}.${it}`)).map(
+        (it) =>
+          markup`<td>${it === undefined ? NOT_MEASURED : metricValue({ path: `${at}.${it.name}`, value: it.value, text: markedText(it) })}</td>`,
       );
       const samples = count(`${at}.${metric}.count`, find(`${metric}.count`)?.value ?? 0);
       return results.length === 0 ? [] : { heading, cells: markup`<td>${samples}</td>${cells}` };
@@ -83,7 +85,7 @@ function metricsTable(report: Report, { name, rows, path, phase }: MetricsTable,
     ].flatMap(({ heading, metric, text }) =>
       find(metric) === undefined
         ? []
-        : { heading, cells: markup`<td colspan="7">${resultText(find(metric))}: ${text}</td>` },
+        : { heading, cells: markup`<td colspan="8">${resultText(find(metric))}: ${text}</td>` },
     );
     return markup`<tbody class="${regionClass(coloredRegions(report), region)}">${[...distributions, ...shares].map(
       ({ heading, cells }, row, all) =>
@@ -94,7 +96,7 @@ function metricsTable(report: Report, { name, rows, path, phase }: MetricsTable,
   return markup`${ScrollArea({
     name,
     children: markup`<table class="regions">
-<thead><tr><th>Region</th><th class="metric">metric</th><th>samples</th><th>min</th><th>p50</th><th>p90</th><th>p99</th><th>p99.9</th><th>max</th></tr></thead>
+<thead><tr><th>Region</th><th class="metric">metric</th><th>samples</th><th>min</th><th>p50</th><th>p90</th><th>p95</th><th>p99</th><th>p99.9</th><th>max</th></tr></thead>
 ${bodies}${footer}
 </table>`,
   })}${legend === "" ? null : markup`<p class="note">${legend}</p>`}`;

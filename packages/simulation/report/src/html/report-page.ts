@@ -8,7 +8,7 @@ import { renderToString } from "preact-render-to-string";
 import { builtInTopicOf, checkTitle } from "../check-title.ts";
 import { episodesOf } from "../episodes.ts";
 import { isLinkAsConfigured } from "../links.ts";
-import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } from "../report.ts";
+import { type Check, isReportOk, outcomeOf, type Report, runVerdictOf, type Verdict } from "../report.ts";
 import { failuresLine, verdictOf } from "../summary.ts";
 import type { WorkloadRow } from "../trace-schema.ts";
 import { answerSection, episodesSection, functionsSection, mediansSection } from "./answer-section.ts";
@@ -23,13 +23,11 @@ import { spaceTimeSection } from "./space-time-section.ts";
 import { staleSection } from "./stale-section.ts";
 import { REPORT_STYLE } from "./style.ts";
 
-/** The visible and screen-reader labels of each outcome, in display order. */
-const OUTCOMES: Readonly<
-  Record<CheckOutcome, { readonly mark: string; readonly tone: string; readonly spoken: string }>
-> = {
-  failed: { mark: "✗", tone: "bad", spoken: "failed" },
-  not_judged: { mark: "?", tone: "open", spoken: "inconclusive" },
-  holds: { mark: "✓", tone: "good", spoken: "passed" },
+/** The look of each verdict, in display order. */
+const OUTCOMES: Readonly<Record<Verdict, { readonly mark: string; readonly tone: string }>> = {
+  failed: { mark: "✗", tone: "bad" },
+  inconclusive: { mark: "?", tone: "open" },
+  passed: { mark: "✓", tone: "good" },
 };
 
 const hasFaults = ({ faults }: Report): boolean => faults.length > 0;
@@ -213,7 +211,7 @@ ${body}
 
 /** Title, verdict, description, and the kind of run. A verdict is green only if nothing went wrong. */
 function headerSection(report: Report): Markup {
-  const isCalm = failuresLine(report) === "" && episodesOf(report).length === 0;
+  const isCalm = failuresLine(report) === "" && runVerdictOf(report) === "passed" && episodesOf(report).length === 0;
   const passedStyle = isCalm ? { tone: "good", mark: "✓ " } : { tone: "open", mark: "" };
   const { tone, mark } = isReportOk(report) ? passedStyle : { tone: "bad", mark: "✗ " };
   return markup`<header class="run">
@@ -228,7 +226,7 @@ function checksSection(report: Report): Markup {
   const order = Object.keys(OUTCOMES);
   const rankOf = (check: Check): number => order.indexOf(outcomeOf(check));
   const routine = report.checks.filter(
-    (check) => outcomeOf(check) === "holds" && builtInTopicOf(check.name) !== undefined,
+    (check) => outcomeOf(check) === "passed" && builtInTopicOf(check.name) !== undefined,
   );
   const others = report.checks.filter((check) => !routine.includes(check)).toSorted((a, b) => rankOf(a) - rankOf(b));
   return markup`<section id="checks">
@@ -239,6 +237,6 @@ ${routine.length === 0 ? null : markup`<details><summary>Built-in checks that pa
 }
 
 function checkItem(check: Check): Markup {
-  const { mark, tone, spoken } = OUTCOMES[outcomeOf(check)];
-  return markup`<li class="${tone}"><span class="mark" role="img" aria-label="${spoken}">${mark}</span><span>${checkTitle(check.name)}</span><span class="detail">${check.detail}</span></li>`;
+  const { mark, tone } = OUTCOMES[outcomeOf(check)];
+  return markup`<li class="${tone}"><span class="mark" role="img" aria-label="${outcomeOf(check)}">${mark}</span><span>${checkTitle(check.name)}</span><span class="detail">${check.detail}</span></li>`;
 }

@@ -58,6 +58,7 @@ export function estimateDistribution(population: Population<Sample>, options: Di
     min: percentile("min"),
     p50: percentile("p50"),
     p90: percentile("p90"),
+    p95: percentile("p95"),
     p99: percentile("p99"),
     p999: percentile("p999"),
     max: percentile("max"),

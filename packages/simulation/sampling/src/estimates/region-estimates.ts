@@ -66,7 +66,7 @@ export class RegionEstimates {
       });
       const share = succeeded.value / population.size;
       for (const percentile of PERCENTILES.filter((it) => share === 0 || PERCENTILE_SHARES[it] > share + 1e-9)) {
-        failedPercentiles[`${kind}Ms.${percentile}`] = [found[percentile], null];
+        failedPercentiles[`${kind}Ms.${percentile}`] = [found[percentile] ?? 0, null];
       }
       return found;
     };

@@ -4,6 +4,7 @@ import {
   EXPOSURE_METRICS,
   FUNCTION_COUNTS,
   LINK_METRICS,
+  OPERATION_TOTALS,
   OUTAGE_METRICS,
   PERCENTILES,
   RECOVERY_METRICS,
@@ -16,7 +17,7 @@ import { durationText, functionNameText, nameText } from "../common-schema.ts";
 import { TIME_ABOVE_INTERVAL_MS } from "../limits.ts";
 import { OPERATION_KINDS } from "../recording/operation-kind.ts";
 
-function namesOf<Metric extends string>(table: Readonly<Record<Metric, unknown>>): readonly Metric[] {
+function namesOf<const Metric extends string>(table: Readonly<Record<Metric, unknown>>): readonly Metric[] {
   return Object.keys(table) as Metric[];
 }
 
@@ -66,8 +67,19 @@ const distributionExpectation = z
 
 const countExpectation = z
   .strictObject({
-    metric: z.enum(namesOf(REGION_COUNTS)).describe("a count of one client region"),
+    metric: z.enum(namesOf(REGION_COUNTS)).exclude(namesOf(OPERATION_TOTALS)).describe("a count of one client region"),
     ...regionFields,
+    ...boundFields,
+  })
+  .readonly();
+
+const optionalRegion = z.string().optional().describe("the client region; default: all regions together");
+
+const operationsExpectation = z
+  .strictObject({
+    metric: z.enum(namesOf(OPERATION_TOTALS)).describe("operations by their outcome"),
+    region: optionalRegion,
+    phase: regionFields.phase,
     ...boundFields,
   })
   .readonly();
@@ -81,8 +93,9 @@ const functionLatencyExpectation = distributionExpectation
 
 const functionCountExpectation = z
   .strictObject({
-    metric: z.enum(namesOf(FUNCTION_COUNTS)).describe("a count of a function workload in one region"),
+    metric: z.enum(namesOf(FUNCTION_COUNTS)).describe("a count of a function workload"),
     ...functionFields,
+    region: optionalRegion,
     ...boundFields,
   })
   .readonly();
@@ -205,6 +218,7 @@ const metricExpectation = z
   .discriminatedUnion("metric", [
     distributionExpectation,
     countExpectation,
+    operationsExpectation,
     functionLatencyExpectation,
     functionCountExpectation,
     visibilityExpectation,

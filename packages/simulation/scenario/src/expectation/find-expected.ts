@@ -19,7 +19,7 @@ import { timeAboveRowOf } from "./time-above-queries.ts";
 export function findExpected(expectation: Expectation, report: Measured): Result | undefined {
   const { metric } = expectation;
   const scope = {
-    region: "region" in expectation ? expectation.region : "",
+    region: ("region" in expectation ? expectation.region : undefined) ?? "",
     phase: ("phase" in expectation ? expectation.phase : undefined) ?? "",
     subject: subjectOf(expectation),
   };

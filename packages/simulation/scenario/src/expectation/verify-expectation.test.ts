@@ -231,8 +231,8 @@ test.for([
 
 // The median is 3.7 ms. Nodes that always wake 0.2 ms late add 1 ms to a local read, which explains a miss of 1.5 ms.
 test.for([
-  [{ below: 4 }, "holds"],
-  [{ below: 2.5 }, "not_judged"],
+  [{ below: 4 }, "passed"],
+  [{ below: 2.5 }, "inconclusive"],
   [{ below: 2 }, "failed"],
   [{ above: 4 }, "failed"],
 ] as const)("verifyExpectation: scheduling delay explains a miss only up to its size: %j", ([bound, outcome]) => {

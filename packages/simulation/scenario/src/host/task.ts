@@ -21,6 +21,8 @@ export type RealWait = Pick<DescribedException, "place" | "text">;
 /** Decides how the calls of a task count. */
 export interface CallSink {
   started?(): void;
+  /** The task uses the cluster in a way that is not recorded as a call, such as a watch. */
+  polled?(): void;
   ended(call: Call): void;
 }
 
@@ -36,6 +38,12 @@ export interface Call {
   readonly code: ErrorCode | null;
   /** Null if only the leader can serve it. Otherwise the region that did. */
   readonly servedIn: Region | null;
+  /** It is a commit whose check failed. */
+  readonly isConflict?: boolean;
+  /** Of a bounded read. */
+  readonly maxStalenessMs?: number;
+  /** It is the result of a stage.measure(). */
+  readonly isMeasured?: boolean;
   /** Of an acknowledged commit; otherwise null. */
   readonly versionstamp: string | null;
   /** The `file:line` of such a commit or of a failed call, if the client captures call sites. Formatting it for all calls would be slow. */

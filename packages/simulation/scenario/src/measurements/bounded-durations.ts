@@ -46,7 +46,10 @@ export class BoundedDurations {
       (percentile) => low[percentile] !== high[percentile],
     );
     return Object.fromEntries(
-      open.map((it) => [`${name}.${it}`, [low[it], high[it] < ENDLESS_MS / 2 ? high[it] : null]]),
+      open.map((it) => {
+        const [lowMs = 0, highMs = ENDLESS_MS] = [low[it], high[it]];
+        return [`${name}.${it}`, [lowMs, highMs < ENDLESS_MS / 2 ? highMs : null]];
+      }),
     );
   }
 

@@ -1,5 +1,5 @@
 // Builds the report's rows and checks of the function workloads from what their operations recorded.
-import { formatCount, formatList } from "@kvorum/base";
+import { formatCount, formatList, sumOf } from "@kvorum/base";
 import { DurationHistogram, medianOf } from "@kvorum/measurements";
 import {
   type Check,
@@ -36,6 +36,8 @@ export function functionRow(record: FunctionRecord, findings: FunctionFindings):
     }),
     lostAt: [...Map.groupBy(places, (place) => place)].map(([place, { length }]) => ({ place, count: length })),
     exceptions: record.exceptions,
+    ...statusesOf(operations),
+    ...sequentialCallsOf(operations),
     cdf: shown.count === 0 ? [] : shown.cdf(CDF_POINTS),
   };
 }
@@ -46,19 +48,19 @@ export function functionMetricsIn(phase: string, record: FunctionRecord, finding
 }
 
 /** One check per name. A second one appears only to fail a function whose results mean nothing. */
-export function functionChecks(records: readonly FunctionRecord[]): readonly Check[] {
+export function functionChecks(records: readonly FunctionRecord[], recorder: RunRecorder): readonly Check[] {
   return [...Map.groupBy(records, ({ name }) => name)].flatMap(([name, own]) => {
     const assertions = own.flatMap(({ region, exceptions }) =>
       exceptions.filter(({ isAssertion }) => isAssertion).map((exception) => ({ ...exception, region })),
     );
     const [first] = assertions.toSorted((a, b) => a.firstAtMs - b.firstAtMs);
     const failed = assertions.reduce((sum, { count }) => sum + count, 0);
-    const succeeded = own.reduce((sum, { operations }) => sum + countOf(operations, "succeeded"), 0);
+    const succeeded = sumOf(own, (record) => countOf(examinedOf(record, recorder), "succeeded"));
     const detail =
       first === undefined
         ? `${formatCount(succeeded, "operation")} succeeded`
         : `${formatCount(failed, "assertion")} failed, the first in ${first.region} at ${first.place ?? "an unknown line"}: ${first.text}`;
-    const problem = first === undefined ? findUnmeasured(own) : null;
+    const problem = first === undefined ? findUnmeasured(own, recorder) : null;
     return [
       requireExamined(succeeded, { name: `function ${name}: no assertion failed`, ok: first === undefined, detail }),
       ...(problem === null ? [] : [{ name: `function ${name}: it runs on the cluster`, ok: false, detail: problem }]),
@@ -67,17 +69,52 @@ export function functionChecks(records: readonly FunctionRecord[]): readonly Che
 }
 
 /** Finds a mistake in the script that would otherwise pass. Failures of the cluster are not mistakes: only an expectation fails on them. */
-function findUnmeasured(records: readonly FunctionRecord[]): string | null {
+function findUnmeasured(records: readonly FunctionRecord[], recorder: RunRecorder): string | null {
   const started = records.filter(({ operations }) => operations.length > 0);
-  const broken = started.filter(({ operations }) =>
-    operations.every((it) => it.outcome === "failed" && !it.hasFailedCall),
-  );
+  const broken = started.filter((record) => {
+    const operations = examinedOf(record, recorder);
+    const unexplained = operations.filter((it) => it.outcome === "failed" && it.errorCode === null);
+    return countOf(operations, "succeeded") === 0 && 2 * unexplained.length > operations.length;
+  });
   if (broken.length > 0) {
-    return `every operation in ${formatList(broken.map(({ region }) => region))} failed, although none of its calls did`;
+    return `every operation in ${formatList(broken.map(({ region }) => region))} failed, and failed calls do not explain that`;
   }
-  return started.length > 0 && started.every(({ calls }) => calls === 0)
+  return started.length > 0 && started.every(({ hasUsedCluster }) => !hasUsedCluster)
     ? "it made no call on the cluster: use the client that it is given, or openKv() without an address"
     : null;
+}
+
+/** The operations of the recorded phases, or all if it has none there. A success in the warm-up says nothing about the results. */
+function examinedOf({ operations }: FunctionRecord, recorder: RunRecorder): readonly FunctionOperation[] {
+  const recorded = operations.filter(({ intendedAtMs }) => recorder.isRecorded(intendedAtMs));
+  return recorded.length > 0 ? recorded : operations;
+}
+
+function statusesOf(operations: readonly FunctionOperation[]): Pick<FunctionRow, "statuses"> {
+  const groups = [
+    ...Map.groupBy(
+      operations.flatMap(({ status }) => status ?? []),
+      String,
+    ),
+  ];
+  return groups.length === 0
+    ? {}
+    : { statuses: Object.fromEntries(groups.map(([status, { length }]) => [status, length])) };
+}
+
+function sequentialCallsOf(operations: readonly FunctionOperation[]): Pick<FunctionRow, "sequentialCalls"> {
+  const succeeded = operations.filter(({ outcome }) => outcome === "succeeded");
+  const sorted = (succeeded.length > 0 ? succeeded : operations)
+    .map(({ chains: { all, strong, strongOrBounded }, maxStalenessMs }) => ({
+      all: all.length,
+      strong: strong.length,
+      strongOrBounded: strongOrBounded.length,
+      maxStalenessMs,
+    }))
+    .sort((a, b) => a.strong - b.strong || a.all - b.all);
+  // As in the median latency, failed operations rank last.
+  const median = sorted[Math.ceil(operations.length / 2) - 1] ?? sorted.at(-1);
+  return median === undefined ? {} : { sequentialCalls: median };
 }
 
 function metricsOf(
@@ -94,6 +131,8 @@ function metricsOf(
     region,
     functionMs: { ...durations.shown.distribution(), count: succeeded },
     failed,
+    commits: sumOf(operations, (it) => it.commits),
+    conflicts: sumOf(operations, (it) => it.conflicts),
     roundTrips:
       succeeded === 0 ? null : { p50: medianOf(roundTrips) ?? 0, max: roundTrips.reduce((a, b) => Math.max(a, b)) },
     ...(Object.keys(bounds).length > 0 && { unmeasured: { bounds } }),

@@ -1,7 +1,7 @@
 // Builds a report's client region rows from what its clients recorded and what the journals tell.
 
 import type { Distribution, DurationHistogram } from "@kvorum/measurements";
-import type { Cdf, Recovery, RegionMetrics, RegionRow, Uncertainty, Visibility } from "@kvorum/report";
+import type { Cdf, OtherOperations, Recovery, RegionMetrics, RegionRow, Uncertainty, Visibility } from "@kvorum/report";
 import { CDF_POINTS } from "../limits.ts";
 import { OPERATION_KINDS, type OperationKind } from "../recording/operation-kind.ts";
 import type { RegionRecorder } from "../recording/region-recorder.ts";
@@ -57,7 +57,7 @@ export function regionMetrics(findings: RegionFindings): RegionMetrics {
       stalenessMs: tally.staleness.shown.distribution(),
       versionsMissedMax: tally.versionsMissedMax,
     },
-    operations: { succeeded, failed, errors, ...(failed > 0 && { failedByMetric }) },
+    operations: { succeeded, failed, errors, ...(failed + recorder.failedAfterMs.size > 0 && { failedByMetric }) },
     probesUnseen: recorder.probesUnseen,
     ...unmeasuredOf(findings, {}),
   };
@@ -82,6 +82,15 @@ export function regionRow(findings: RegionFindings, run: RunFindings): RegionRow
     cdf: cdfsOf(findings),
     visibility: run.visibility,
   };
+}
+
+/** One row per kind of which the region has an operation. */
+export function otherOperationsOf(recorder: RegionRecorder): readonly OtherOperations[] {
+  return OPERATION_KINDS.map((kind) => {
+    const durations = latencyOf(recorder, kind);
+    const unmeasured = { bounds: durations.boundsAs("latencyMs") };
+    return { region: recorder.region, name: `${kind}Ms`, latencyMs: durations.shown.distribution(), unmeasured };
+  }).filter(({ latencyMs }) => latencyMs.count > 0);
 }
 
 function unmeasuredOf(

@@ -9,6 +9,10 @@ type DrawnKind = Extract<OperationKind, "write" | "strongRead" | "eventualRead">
 interface Bucket {
   succeeded: number;
   failed: number;
+  failedCalls: number;
+  /** The latencies that were added, and those of them that `point` covers. */
+  samples: number;
+  samplesInPoint: number;
   readonly durationsMs: Record<DrawnKind, number[]>;
   /** As last calculated. Progress reports ask for all points many times. */
   point: ClientPoint | undefined;
@@ -25,15 +29,15 @@ export class ClientSeries {
     this.#bucketMs = bucketMs;
   }
 
-  /** @param at.atMs since the start of the load; what is before it is not drawn */
-  add(
-    outcome: "succeeded" | "failed",
-    kind: OperationKind | null,
-    at: { readonly atMs: number; readonly durationMs: number },
-  ): void {
-    const bucket = this.#bucketAt(at.atMs);
-    bucket[outcome] += 1;
+  /** @param atMs since the start of the load */
+  count(what: "succeeded" | "failed" | "failedCalls", atMs: number, by: number): void {
+    this.#bucketAt(atMs)[what] += by;
+  }
+
+  addLatency(kind: OperationKind, at: { readonly atMs: number; readonly durationMs: number }): void {
     if (kind === "write" || kind === "strongRead" || kind === "eventualRead") {
+      const bucket = this.#bucketAt(at.atMs);
+      bucket.samples += 1;
       bucket.durationsMs[kind].push(at.durationMs);
     }
   }
@@ -52,10 +56,12 @@ export class ClientSeries {
     return [...this.#buckets]
       .sort(([a], [b]) => a - b)
       .map(([number, bucket]) => {
-        const { succeeded, failed, point } = bucket;
-        const isCurrent = point && point.succeeded + point.failed >= (1 - omittedShareMax) * (succeeded + failed);
-        bucket.point = isCurrent ? point : this.#pointOf(number, bucket);
-        return { ...bucket.point, succeeded, failed };
+        const { succeeded, failed, failedCalls, samples } = bucket;
+        if (bucket.point === undefined || bucket.samplesInPoint < (1 - omittedShareMax) * samples) {
+          bucket.point = this.#pointOf(number, bucket);
+          bucket.samplesInPoint = samples;
+        }
+        return { ...bucket.point, succeeded, failed, ...(failedCalls > 0 && { failedCalls }) };
       });
   }
 
@@ -86,7 +92,15 @@ export class ClientSeries {
 }
 
 function createBucket(): Bucket {
-  return { succeeded: 0, failed: 0, point: undefined, durationsMs: { write: [], strongRead: [], eventualRead: [] } };
+  return {
+    succeeded: 0,
+    failed: 0,
+    failedCalls: 0,
+    samples: 0,
+    samplesInPoint: 0,
+    point: undefined,
+    durationsMs: { write: [], strongRead: [], eventualRead: [] },
+  };
 }
 
 /** The quantile of the sorted values, rounded to a microsecond; null if there are none. */

@@ -1,7 +1,20 @@
 // What the operations of one function did in one region. Mutable; written during the load, and read once by the report.
-import type { Region } from "@kvorum/base";
+import type { ErrorCode, Region } from "@kvorum/base";
 import type { FunctionException } from "@kvorum/report";
 import { EXCEPTION_KINDS_MAX } from "../limits.ts";
+
+/** The most calls of which each began after the previous one had ended. Calls are added in the order of their ends. */
+class CallChain {
+  length = 0;
+  #endedAtMs = -Infinity;
+
+  add({ intendedAtMs, endedAtMs }: CallResult): void {
+    if (intendedAtMs >= this.#endedAtMs) {
+      this.length += 1;
+      this.#endedAtMs = endedAtMs;
+    }
+  }
+}
 
 /** One run of the function. Times are on the run's clock. */
 export class FunctionOperation {
@@ -11,12 +24,33 @@ export class FunctionOperation {
   durationMs = 0;
   /** To the primary region, before it returned. */
   roundTrips = 0;
-  hasFailedCall = false;
+  /** Of all its calls, of those that only the leader serves, and of those together with bounded reads. */
+  readonly chains = { all: new CallChain(), strong: new CallChain(), strongOrBounded: new CallChain() };
+  /** The tightest bound of its bounded reads. */
+  maxStalenessMs: number | null = null;
+  /** Those that were acknowledged or had a conflict. */
+  commits = 0;
+  conflicts = 0;
+  /** Of the Response that it returned. */
+  status: number | null = null;
+  /** Of the latest call that failed, or the reason why the operation was not started. */
+  errorCode: ErrorCode | null = null;
   /** Of the latest call that failed. */
   failedCallPlace: string | null = null;
 
   constructor(intendedAtMs: number) {
     this.intendedAtMs = intendedAtMs;
+  }
+
+  addToChains(call: CallResult): void {
+    this.chains.all.add(call);
+    if (call.maxStalenessMs !== undefined) {
+      this.maxStalenessMs = Math.min(this.maxStalenessMs ?? Infinity, call.maxStalenessMs);
+      this.chains.strongOrBounded.add(call);
+    } else if (call.servedIn === null) {
+      this.chains.strong.add(call);
+      this.chains.strongOrBounded.add(call);
+    }
   }
 
   end(atMs: number, outcome: "succeeded" | "failed"): void {
@@ -28,8 +62,13 @@ export class FunctionOperation {
 }
 
 interface CallResult {
-  readonly isToPrimary: boolean;
-  readonly hasFailed: boolean;
+  readonly intendedAtMs: number;
+  readonly endedAtMs: number;
+  /** Null if only the leader can serve it. */
+  readonly servedIn: Region | null;
+  readonly code: ErrorCode | null;
+  readonly isConflict?: boolean;
+  readonly maxStalenessMs?: number;
   /** Of an acknowledged commit. */
   readonly versionstamp: string | null;
   readonly place: string | null;
@@ -45,16 +84,12 @@ export class FunctionRecord {
   readonly operations: FunctionOperation[] = [];
   /** The acknowledged commits by versionstamp, in the order of their acknowledgement. */
   readonly commits = new Map<string, { readonly operation: FunctionOperation; readonly place: string | null }>();
-  #calls = 0;
+  hasUsedCluster = false;
   readonly #exceptions = new Map<string, FunctionException>();
 
   constructor(name: string, region: Region) {
     this.name = name;
     this.region = region;
-  }
-
-  get calls(): number {
-    return this.#calls;
   }
 
   /** The first of each kind and place, in the order in which they occurred. */
@@ -68,11 +103,17 @@ export class FunctionRecord {
     return operation;
   }
 
-  addCall(operation: FunctionOperation, { isToPrimary, hasFailed, versionstamp, place }: CallResult): void {
-    this.#calls += 1;
-    operation.hasFailedCall ||= hasFailed;
-    operation.roundTrips += isToPrimary && operation.outcome === "running" ? 1 : 0;
-    if (hasFailed) {
+  addCall(operation: FunctionOperation, call: CallResult, isToPrimary: boolean): void {
+    const { code, versionstamp, place, isConflict = false } = call;
+    this.hasUsedCluster = true;
+    operation.commits += Number(isConflict || versionstamp !== null);
+    operation.conflicts += Number(isConflict);
+    if (operation.outcome === "running") {
+      operation.roundTrips += Number(isToPrimary);
+      operation.addToChains(call);
+    }
+    if (code !== null) {
+      operation.errorCode = code;
       operation.failedCallPlace = place;
     }
     if (versionstamp !== null) {

@@ -25,7 +25,12 @@ export class IntervalCounts {
   }
 
   /** @param at.atMs when it was due, since the start of the load. The duration of a failed operation is infinite. */
-  add(region: string, kind: OperationKind | null, at: { readonly atMs: number; readonly durationMs: number }): void {
+  add(
+    region: string,
+    kind: OperationKind | null,
+    at: { readonly atMs: number; readonly durationMs: number },
+    by = 1,
+  ): void {
     const { quantity, spans, threshold } = this.query;
     const span = spans.find(({ fromMs, toMs }) => fromMs <= at.atMs && at.atMs < toMs);
     if (
@@ -37,8 +42,8 @@ export class IntervalCounts {
     }
     const fromMs = span.fromMs + Math.floor((at.atMs - span.fromMs) / this.#intervalMs) * this.#intervalMs;
     const counts = this.#counts.get(fromMs) ?? { all: 0, bad: 0 };
-    counts.all += 1;
-    counts.bad += Number(quantity.kind === "latency" ? at.durationMs > threshold : at.durationMs === Infinity);
+    counts.all += by;
+    counts.bad += by * Number(quantity.kind === "latency" ? at.durationMs > threshold : at.durationMs === Infinity);
     this.#counts.set(fromMs, counts);
   }
 

@@ -2,7 +2,7 @@
 import type { ErrorCode, Region } from "@kvorum/base";
 import { DurationHistogram } from "@kvorum/measurements";
 import { PROBE_TIMEOUT_MS } from "../limits.ts";
-import { OPERATION_KINDS, type OperationKind } from "./operation-kind.ts";
+import type { OperationKind } from "./operation-kind.ts";
 
 export class RegionRecorder {
   readonly region: Region;
@@ -23,6 +23,7 @@ export class RegionRecorder {
   /** How long each probe that was never seen here had been waited for. */
   readonly neverVisibleAfterMs: number[] = [];
   readonly #errors = new Map<ErrorCode, number>();
+  #succeeded = 0;
   #failed = 0;
   #probesUnseen = 0;
 
@@ -31,7 +32,7 @@ export class RegionRecorder {
   }
 
   get succeeded(): number {
-    return OPERATION_KINDS.reduce((sum, kind) => sum + this.latency[kind].count, 0);
+    return this.#succeeded;
   }
 
   get failed(): number {
@@ -48,14 +49,24 @@ export class RegionRecorder {
     return Object.fromEntries([...this.#errors].sort(([a], [b]) => (a < b ? -1 : 1)));
   }
 
-  recordFailure(kind: OperationKind | null, code: ErrorCode, durationMs: number): void {
-    if (kind !== null) {
+  recordLatency(kind: OperationKind, durationMs: number, hasFailed: boolean): void {
+    if (hasFailed) {
       const durationsMs = this.failedAfterMs.get(kind) ?? [];
       durationsMs.push(durationMs);
       this.failedAfterMs.set(kind, durationsMs);
+    } else {
+      this.latency[kind].record(durationMs);
     }
-    this.#failed += 1;
-    this.#errors.set(code, (this.#errors.get(code) ?? 0) + 1);
+  }
+
+  /** @param code null if it succeeded */
+  countOperation(code: ErrorCode | null, by: number): void {
+    if (code === null) {
+      this.#succeeded += by;
+    } else {
+      this.#failed += by;
+      this.#errors.set(code, (this.#errors.get(code) ?? 0) + by);
+    }
   }
 
   recordProbe(waitedMs: number, isVisible: boolean): void {

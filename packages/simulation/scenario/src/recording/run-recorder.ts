@@ -24,10 +24,21 @@ export interface OperationSample {
   readonly endedAtMs: number;
 }
 
+/** A call, an operation, or both. A function's operation has no kind, and its calls are not operations. */
+export interface Recording extends Omit<OperationSample, "kind"> {
+  /** The latency metric that includes it; null if none does. */
+  readonly kind: OperationKind | null;
+  /** Null if it succeeded. */
+  readonly code: ErrorCode | null;
+  /** What it adds to the region's operations. -1 retracts a result. */
+  readonly operations: 1 | 0 | -1;
+}
+
 export interface RunRecorderOptions {
   readonly phases: readonly RecordedPhase[];
   /** The bucket width of the series. */
   readonly bucketMs: number;
+  readonly hasFunctions?: boolean;
 }
 
 /** A probe that a region has seen, or that the run has stopped waiting for. Times are by the run's clock. */
@@ -53,6 +64,8 @@ export class RunRecorder {
   readonly failedWrites: { region: Region; sentAtMs: number; failedAtMs: number; code: ErrorCode }[] = [];
   /** One element per query of a time above a threshold, in their order; undefined for a query on lag. */
   readonly intervalCounts: readonly (IntervalCounts | undefined)[];
+  /** The latencies without the calls of functions. Null in a run without function workloads, where `regions` has the same. */
+  readonly otherOperations: Map<Region, RegionRecorder> | null;
   readonly #phases: readonly RecordedPhase[];
   readonly #bucketMs: number;
   readonly #total = new Map<Region, RegionRecorder>();
@@ -60,10 +73,11 @@ export class RunRecorder {
   readonly #series = new Map<Region, ClientSeries>();
   #originAtMs = 0;
 
-  constructor({ phases, bucketMs }: RunRecorderOptions, queries: readonly TimeAboveQuery[] = []) {
+  constructor({ phases, bucketMs, hasFunctions }: RunRecorderOptions, queries: readonly TimeAboveQuery[] = []) {
     this.intervalCounts = queries.map((query) =>
       query.quantity.kind === "lag" ? undefined : new IntervalCounts(query, query.quantity.intervalMs),
     );
+    this.otherOperations = hasFunctions ? new Map() : null;
     this.#phases = phases;
     this.#bucketMs = bucketMs;
     this.#byPhase = new Map(phases.map(({ name }) => [name, new Map()]));
@@ -105,30 +119,59 @@ export class RunRecorder {
   succeeded(sample: OperationSample): void {
     const { region, kind, intendedAtMs, endedAtMs } = sample;
     this.listener?.onOperation(sample, null);
-    const durationMs = endedAtMs - intendedAtMs;
-    this.#count(sample, durationMs);
-    this.seriesOf(region).add("succeeded", kind, { atMs: intendedAtMs - this.#originAtMs, durationMs });
-    for (const recorder of this.#recordersOf(region, intendedAtMs)) {
-      recorder.latency[kind].record(durationMs);
-    }
+    this.record({ region, kind, intendedAtMs, endedAtMs, code: null, operations: 1 });
   }
 
   /** `kind` is null for a probe's write, which has no latency metric. */
-  failed(sample: Omit<OperationSample, "kind"> & { readonly kind: OperationKind | null }, code: ErrorCode): void {
-    const { region, kind, intendedAtMs, endedAtMs } = sample;
+  failed(sample: Omit<Recording, "code" | "operations">, code: ErrorCode): void {
     this.listener?.onOperation(sample, code);
-    if (kind === "write" || kind === "transaction") {
+    this.record({ ...sample, code, operations: 1 });
+  }
+
+  record(recording: Recording): void {
+    this.addToSeries(recording);
+    this.addToMetrics(recording);
+  }
+
+  /** For the charts, the episodes and the outages. */
+  addToSeries(recording: Recording): void {
+    const { region, kind, intendedAtMs, endedAtMs, code, operations } = recording;
+    const series = this.seriesOf(region);
+    const atMs = intendedAtMs - this.#originAtMs;
+    if (code !== null && (kind === "write" || kind === "transaction")) {
       this.failedWrites.push({ region, sentAtMs: intendedAtMs, failedAtMs: endedAtMs, code });
     }
-    // An operation that is rejected at once must not count as a fast one.
-    const durationMs = Math.max(OPERATION_TIMEOUT_MS, endedAtMs - intendedAtMs);
-    this.#count(sample, Infinity);
-    // Episodes are found in the series, so it must not count a function's own exception as a failure of the cluster.
-    if (code !== "function_failed") {
-      this.seriesOf(region).add("failed", kind, { atMs: intendedAtMs - this.#originAtMs, durationMs });
+    if (kind !== null) {
+      series.addLatency(kind, { atMs, durationMs: durationMsOf(recording) });
+    }
+    if (code === null) {
+      series.count("succeeded", atMs, operations);
+    } else if (operations === 0) {
+      series.count("failedCalls", atMs, 1);
+    } else if (code !== "function_failed") {
+      // Episodes are found in the series, so it must not count a function's own exception as a failure of the cluster.
+      series.count("failed", atMs, operations);
+    }
+  }
+
+  /** For the latencies and counts that expectations name. */
+  addToMetrics(recording: Recording): void {
+    const { region, kind, intendedAtMs, code, operations } = recording;
+    const durationMs = durationMsOf(recording);
+    const at = { atMs: intendedAtMs - this.#originAtMs, durationMs: code === null ? durationMs : Infinity };
+    for (const counts of this.intervalCounts) {
+      counts?.add(region, kind, at, counts.query.quantity.kind === "failures" ? operations : 1);
     }
     for (const recorder of this.#recordersOf(region, intendedAtMs)) {
-      recorder.recordFailure(kind, code, durationMs);
+      if (kind !== null) {
+        recorder.recordLatency(kind, durationMs, code !== null);
+      }
+      if (operations !== 0) {
+        recorder.countOperation(code, operations);
+      }
+    }
+    if (this.otherOperations !== null && kind !== null && operations === 1 && this.isRecorded(intendedAtMs)) {
+      recorderIn(this.otherOperations, region).recordLatency(kind, durationMs, code !== null);
     }
   }
 
@@ -149,12 +192,6 @@ export class RunRecorder {
     return this.#phases.findLast(({ fromMs }) => fromMs <= atMs - this.#originAtMs);
   }
 
-  #count({ region, kind, intendedAtMs }: Parameters<RunRecorder["failed"]>[0], durationMs: number): void {
-    for (const counts of this.intervalCounts) {
-      counts?.add(region, kind, { atMs: intendedAtMs - this.#originAtMs, durationMs });
-    }
-  }
-
   /** The recorders of the phase at that time and of the whole run; none during warm-up. */
   #recordersOf(region: Region, atMs: number): readonly RegionRecorder[] {
     const phase = this.phaseAt(atMs);
@@ -170,4 +207,9 @@ function recorderIn(regions: Map<Region, RegionRecorder>, region: Region): Regio
   const recorder = regions.get(region) ?? new RegionRecorder(region);
   regions.set(region, recorder);
   return recorder;
+}
+
+/** An operation that is rejected at once must not count as a fast one. */
+function durationMsOf({ intendedAtMs, endedAtMs, code }: Recording): number {
+  return code === null ? endedAtMs - intendedAtMs : Math.max(OPERATION_TIMEOUT_MS, endedAtMs - intendedAtMs);
 }

@@ -18,6 +18,7 @@ import {
   type Uncertainty,
   type WorkloadRow,
   withCaveats,
+  withVerdicts,
 } from "@kvorum/report";
 import { createLatencyMatrix, datacentersOf, roundTripsOf, type Topology } from "@kvorum/wan";
 import type { Expectation } from "../expectation/expectation-schema.ts";
@@ -27,7 +28,7 @@ import { findSaturation } from "../measurements/find-saturation.ts";
 import { functionChecks, functionMetricsIn, functionRow } from "../measurements/function-rows.ts";
 import { createPrediction } from "../measurements/predict-visibility.ts";
 import { backlogsOf, recoveriesOf } from "../measurements/recoveries.ts";
-import { type RunFindings, regionMetrics, regionRow } from "../measurements/region-rows.ts";
+import { otherOperationsOf, type RunFindings, regionMetrics, regionRow } from "../measurements/region-rows.ts";
 import { RegionTallies } from "../measurements/region-tallies.ts";
 import { visibilityOf } from "../measurements/visibility.ts";
 import { availabilityTimeoutMs } from "../probe/availability-probe.ts";
@@ -98,7 +99,7 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
     ],
   };
   const answer = answerOf(report, { isComplete: true }).map((it) => ({ text: paragraphText(it), results: it.results }));
-  return { ...report, answer };
+  return withVerdicts({ ...report, answer }, { isStrict: false });
 }
 
 function rampFilesOf(scenario: Scenario): readonly RampFileRow[] {
@@ -156,7 +157,7 @@ function metricsOf(
 /** Without a probe, outages are those of the writers in the primary region, or else in the first region that has any. */
 function availabilityOf(
   { scenario, cluster }: Pick<ReportSubject, "scenario" | "cluster">,
-  { availability, writes, recorder, faults, nodeMeasurements }: Findings,
+  { availability, writes, recorder, faults, nodeMeasurements, record }: Findings,
   rttMs: CheckedMetrics["rttMs"],
 ): Pick<MetricContext, "outages" | "availability"> {
   const { primaryRegion } = cluster.topology;
@@ -168,7 +169,11 @@ function availabilityOf(
       outages: { ...context, region: scenario.probes.availability?.clientRegion ?? primaryRegion },
     };
   }
-  const all = [...writes.all, ...recorder.failedWrites].filter(({ sentAtMs }) => sentAtMs >= originAtMs);
+  // A write of the teardown does not end an outage of the load.
+  const endAtMs = scenario.teardown === undefined ? Infinity : record.endMs;
+  const all = [...writes.all, ...recorder.failedWrites].filter(
+    ({ sentAtMs }) => sentAtMs >= originAtMs && sentAtMs < endAtMs,
+  );
   const region = (all.find((it) => it.region === primaryRegion) ?? all[0])?.region ?? primaryRegion;
   const own = all
     .filter((write) => write.region === region)
@@ -217,6 +222,9 @@ function measureMetrics(context: MetricContext): Omit<Measured, "topology" | "fa
     failovers: findings.failovers,
     workloads,
     ...(functions.length > 0 && { functions: functions.map((it) => functionRow(it, findings)) }),
+    ...(recorder.otherOperations && {
+      otherOperations: [...recorder.otherOperations.values()].flatMap(otherOperationsOf),
+    }),
     series: {
       bucketMs: findings.plan.bucketMs,
       clients: recorder.regions.map(({ region }) => ({ region, points: recorder.seriesOf(region).points })),
@@ -381,7 +389,7 @@ function runChecks(findings: Findings, topology: Topology, isSampled: boolean): 
         ]),
     ...(sharing.wasDropped ? [DROPPED_CHECK] : []),
     ...findings.drivers.flatMap(({ checks }) => checks).map(ofSample),
-    ...functionChecks(findings.script?.functions.records ?? []),
+    ...functionChecks(findings.script?.functions.records ?? [], findings.recorder),
     ...(findings.script?.checks ?? []),
     {
       name: "run: went to its end",

@@ -94,6 +94,6 @@ test.for(CASES)("built-in checks: %s is planted under %s, and exactly that fails
   const faulty = createFaultyCluster(cluster, { tamper: abort, ...bugs });
   const { signal } = interruption;
   const { checks } = await runScenario({ scenario, play, cluster: faulty, signal, command: "", version: "" });
-  const notPassed = checks.filter((check) => outcomeOf(check) !== "holds");
+  const notPassed = checks.filter((check) => outcomeOf(check) !== "passed");
   expect(notPassed.map((it) => [it.name.split(":")[0], it.ok])).toEqual(topic === "nothing" ? [] : [[topic, false]]);
 });

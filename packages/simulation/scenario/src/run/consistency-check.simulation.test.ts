@@ -29,7 +29,7 @@ test("consistency check: a correct cluster passes at every level, with a compact
     settings: { logKeptBytesMax: 16_384, checkpointIntervalMsMin: 1_000 },
   });
   for (const report of [await run(cluster), await run(cluster)]) {
-    expect(report.checks.filter((check) => outcomeOf(check) !== "holds")).toEqual([]);
+    expect(report.checks.filter((check) => outcomeOf(check) !== "passed")).toEqual([]);
     const { commits, strong, session, bounded, eventual } = mustExist(report.consistency, "the counts");
     expect(Math.min(commits, strong, session, bounded, eventual)).toBeGreaterThan(5);
   }
@@ -72,5 +72,5 @@ test.each(LIES)("consistency check: a cluster that %s fails (%s)", async (_, che
 
 test("consistency check: an empty history is inconclusive", () => {
   const nothing = { commits: 0, strong: 0, session: 0, bounded: 0, eventual: 0, unknownOutcomes: 3, violations: [] };
-  expect(outcomeOf(consistencyCheckOf(nothing))).toBe("not_judged");
+  expect(outcomeOf(consistencyCheckOf(nothing))).toBe("inconclusive");
 });

@@ -1,9 +1,11 @@
 // Parses and validates a scenario. Errors give the location of each problem.
+
 import { KvorumError } from "@kvorum/base";
 import { parseYamlFile, schemaProblems } from "@kvorum/wan";
 import type { ReadRateTable } from "../schema/ramp-files.ts";
 import type { ScenarioInput } from "../schema/scenario-fields.ts";
 import { type Scenario, scenarioSchemaOf } from "../schema/scenario-schema.ts";
+import type { ScriptHook } from "../schema/script-hook.ts";
 import type { Stage } from "../script/stage.ts";
 import type { WorkloadFunction } from "../workload/kinds/function.ts";
 
@@ -43,8 +45,10 @@ export type ScriptWorkload<App, Workload = NonNullable<ScenarioInput["workloads"
   : Workload;
 
 /** The settings of a script. `App` is what its `application` imports. */
-export type ScriptInput<App> = Omit<ScenarioInput, "application" | "workloads"> & {
+export type ScriptInput<App> = Omit<ScenarioInput, "application" | "setup" | "teardown" | "workloads"> & {
   readonly application?: (() => Promise<App>) | undefined;
+  readonly setup?: ScriptHook<NoInfer<App>> | undefined;
+  readonly teardown?: ScriptHook<NoInfer<App>> | undefined;
   readonly workloads?: readonly ScriptWorkload<NoInfer<App>>[] | undefined;
 };
 

@@ -5,13 +5,13 @@ import { linksCheck } from "./measure-links.ts";
 const BUSY = "this machine was busy";
 
 test.each([
-  ["a median delayed by noise", 2.078, 1.3, "live", null, "not_judged"],
-  ["heavy noise", 14, 4, "live", BUSY, "not_judged"],
+  ["a median delayed by noise", 2.078, 1.3, "live", null, "inconclusive"],
+  ["heavy noise", 14, 4, "live", BUSY, "inconclusive"],
   ["a constant extra delay", 3.3, 3.1, "live", null, "failed"],
   ["a wrong delay on a busy machine", 26, 21, "live", BUSY, "failed"],
   ["a link that does not answer", null, undefined, "live", BUSY, "failed"],
   ["a late median on virtual time", 2.078, 1.3, "sim", null, "failed"],
-  ["a median within the tolerance", 1.6, undefined, "live", null, "holds"],
+  ["a median within the tolerance", 1.6, undefined, "live", null, "passed"],
 ] as const)("linksCheck: %s", (_, measuredRttMs, fastestRttMs, mode, busy, outcome) => {
   const link = { from: "a", to: "b", configuredRttMs: 1, measuredRttMs, fastestRttMs };
   expect(outcomeOf(linksCheck([link], { mode, busy }))).toBe(outcome);

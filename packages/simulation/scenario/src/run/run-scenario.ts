@@ -150,7 +150,8 @@ class Run {
         : { ...this.#plan, totalMs: Math.min(this.#plan.totalMs, FULLY_SAMPLED_MS_MAX) };
     const monitorIntervalMs = Math.min(intervalIn(this.#polled, MONITOR_INTERVAL_MS), MONITOR_INTERVAL_MS_MAX);
     this.#monitor = new ClusterMonitor(this.#cluster, monitorIntervalMs);
-    this.#recorder = new RunRecorder(this.#plan, timeAboveQueriesOf(scenario, this.#plan));
+    const hasFunctions = scenario.workloads.some(({ kind }) => kind === "function");
+    this.#recorder = new RunRecorder({ ...this.#plan, hasFunctions }, timeAboveQueriesOf(scenario, this.#plan));
     const { clock, topology, mode } = this.#cluster;
     this.#scheduling = new SchedulingDelays(
       () => this.#recorder.originAtMs > 0 && isRecordedAt(this.#plan, clock.nowMs() - this.#recorder.originAtMs),
@@ -302,7 +303,7 @@ class Run {
   /** Runs all client activity. */
   async #exercise(start: ClusterNodeStatus): Promise<Pick<Findings, "quiesceFailures" | "record">> {
     const { clock } = this.#cluster;
-    const { writes, drivers, visibility } = this.#participants;
+    const { writes, drivers, visibility, script } = this.#participants;
     const { signal } = this.#observing;
     const fromMs = clock.nowMs();
     this.#cluster.shareApply?.();
@@ -313,6 +314,10 @@ class Run {
     );
     try {
       await this.#participants.prepare();
+      if (script !== null && !(await script.setUp())) {
+        // A load without its data would only add misleading failures.
+        this.#stopped.abort();
+      }
       await this.#replicatePreload();
       await this.#load();
       const loadEndMs = clock.nowMs();
@@ -336,6 +341,9 @@ class Run {
       await Promise.all(
         drivers.map((driver) => driver.finish((versionstamp) => isAbandoned(end.lineage, versionstamp))),
       );
+      if (script !== null && quiesceFailures.length === 0) {
+        await script.tearDown();
+      }
       const { originAtMs } = this.#recorder;
       return { quiesceFailures, record: { history, replicas: this.#journals.replicas, originAtMs, loadEndMs, endMs } };
     } finally {
@@ -346,7 +354,8 @@ class Run {
 
   /** @throws KvorumError deadline_exceeded */
   async #replicatePreload(): Promise<void> {
-    if (this.#options.scenario.workloads.some((workload) => workload.kind === "kv" && workload.preload)) {
+    const { setup, workloads } = this.#options.scenario;
+    if (setup !== undefined || workloads.some((workload) => workload.kind === "kv" && workload.preload)) {
       const { nodes, clock } = this.#cluster;
       const result = await quiesce({
         nodes,
@@ -490,9 +499,11 @@ class Run {
         loadMs: this.#recorder.originAtMs === 0 ? 0 : this.#schedule.nowMs() - this.#recorder.originAtMs,
         acknowledgedWrites: this.#participants.writes.count,
         faults: this.#timeline.active,
-        regions: this.#recorder.regions.map((region) =>
-          liveRegionOf(region, this.#recorder.seriesOf(region.region).livePoints),
-        ),
+regions: this.#recorder.regions.map((own) => {
+const provisional = this.#participants.script?.playCalls.provisional.get(own.region);
+const shown = own.succeeded + own.failed > 0 ? own : (provisional ?? own);
+return liveRegionOf(shown, this.#recorder.seriesOf(own.region).livePoints);
+}),
       }),
       onProgress: this.#options.onProgress ?? (() => {}),
     });

@@ -1,4 +1,5 @@
 // What an expectation's metric may have been if a play had not waited for its stalled calls: see script/stalls.ts.
+import { sumOf } from "@kvorum/base";
 import { DurationHistogram } from "@kvorum/measurements";
 import { PERCENTILE_SHARES } from "@kvorum/report";
 import type { Expectation, TimeAboveExpectation } from "../expectation/expectation-schema.ts";
@@ -22,14 +23,18 @@ type Run = Pick<Findings, "recorder" | "plan"> & { readonly omissions: readonly 
 
 /** Undefined if no omitted operation belongs to the metric. */
 export function findUnstalled(expectation: Expectation, measured: number, run: Run): number | undefined {
-  if (!("region" in expectation) || "workload" in expectation) {
+  const { metric } = expectation;
+  const region = "region" in expectation ? expectation.region : undefined;
+  if ("workload" in expectation) {
     return undefined;
   }
   const { recorder } = run;
-  const { metric, region } = expectation;
   const phase = "phase" in expectation ? expectation.phase : undefined;
   const omitted = omittedIn({ region, phase }, run);
-  const own = (phase === undefined ? recorder.regions : recorder.ofPhase(phase)).find((it) => it.region === region);
+  const rows = (phase === undefined ? recorder.regions : recorder.ofPhase(phase)).filter(
+    (it) => region === undefined || it.region === region,
+  );
+  const [own] = rows;
   if (omitted.length === 0 || own === undefined) {
     return undefined;
   }
@@ -37,8 +42,8 @@ export function findUnstalled(expectation: Expectation, measured: number, run: R
     return measured + timeOfOmittedAbove(expectation, omitted, run);
   }
   if (metric === "operations.failedPercent") {
-    const failed = own.failed + omitted.filter(({ hasFailed }) => hasFailed).length;
-    return Math.max(measured, (100 * failed) / (own.succeeded + own.failed + omitted.length));
+    const failed = sumOf(rows, (it) => it.failed) + omitted.filter(({ hasFailed }) => hasFailed).length;
+    return Math.max(measured, (100 * failed) / (sumOf(rows, (it) => it.succeeded + it.failed) + omitted.length));
   }
   const samples = omitted.filter(({ kind }) => metric === `${kind}Ms`);
   const [first] = samples;
@@ -58,11 +63,11 @@ export function findUnstalled(expectation: Expectation, measured: number, run: R
 }
 
 function omittedIn(
-  { region, phase }: { readonly region: string; readonly phase: string | undefined },
+  { region, phase }: { readonly region: string | undefined; readonly phase: string | undefined },
   { omissions, recorder }: Run,
 ): readonly Omitted[] {
   return omissions
-    .filter((omission) => omission.region === region)
+    .filter((omission) => region === undefined || omission.region === region)
     .flatMap((omission) =>
       [...omittedSamplesOf(omission)]
         .filter(

@@ -28,7 +28,12 @@ export function checkExpectation(
     const recorded = plan.phases.flatMap((phase) => (phase.recorded ? [phase.name] : []));
     requireNamed("phase", recorded, { name: expectation.phase, what: "recorded phase" }, reportProblem);
   }
-  if ("region" in expectation && measuredByOf(expectation) === "clients" && !isPlayed) {
+  if (
+    "region" in expectation &&
+    expectation.region !== undefined &&
+    measuredByOf(expectation) === "clients" &&
+    !isPlayed
+  ) {
     const regions = clientRegionsOf(scenario);
     requireNamed("region", regions, { name: expectation.region, what: "client in region" }, reportProblem);
   }
@@ -118,7 +123,7 @@ function checkCount(
 }
 
 function checkFunction(
-  { workload, region }: { readonly workload: string; readonly region: string },
+  { workload, region }: { readonly workload: string; readonly region?: string | undefined },
   { workloads }: ScenarioFields,
   reportProblem: ReportProblem,
 ): void {
@@ -127,7 +132,7 @@ function checkFunction(
   if (regions.length === 0) {
     const names = [...new Set(functions.map(({ name }) => name))];
     requireNamed("workload", names, { name: workload, what: "function workload" }, reportProblem);
-  } else {
+  } else if (region !== undefined) {
     requireNamed("region", regions, { name: region, what: `${workload} in region` }, reportProblem);
   }
 }

@@ -1,4 +1,5 @@
 // The fields of a scenario file, each validated on its own. Checks across fields are in scenario-checks.ts.
+
 import { escapeControls } from "@kvorum/base";
 import { OPERATIONS_OPEN_MAX } from "@kvorum/replica";
 import { STALENESS_MS_MAX } from "@kvorum/sdk";
@@ -15,6 +16,7 @@ import {
   WORKLOADS_MAX,
 } from "../limits.ts";
 import { workloadSchema } from "../workload/workload-schema.ts";
+import { scriptHookSchema } from "./script-hook.ts";
 import { timelineStepSchema } from "./timeline-schema.ts";
 
 /**
@@ -133,6 +135,12 @@ export const scenarioFields = z.strictObject({
     )
     .optional()
     .describe("imports the application, of which each region gets a copy; not in YAML"),
+  setup: scriptHookSchema
+    .optional()
+    .describe("a function whose writes are replicated before the load starts; not in YAML"),
+  teardown: scriptHookSchema
+    .optional()
+    .describe("a function that runs after the load, when the replicas have converged; not in YAML"),
   workloads: listUpTo(WORKLOADS_MAX, workloadSchema)
     .default([])
     .describe("the clients and what they do; they run concurrently"),

@@ -1,11 +1,13 @@
 // Records every call of a script's clients, whether its play or a function workload made it. The acknowledgement of a commit always
 // goes to the durability check. The latency or the failure goes to the calling task, which decides how it counts.
+
 import type { ClientId, Region } from "@kvorum/base";
 import type { ClusterClock } from "@kvorum/cluster";
 import { versionstampToHex } from "@kvorum/keyspace";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { KvCall, KvObserver } from "@kvorum/sdk";
 import { scriptContext } from "../host/context.ts";
+import { describeException } from "../host/describe-exception.ts";
 import type { ScriptHost } from "../host/script-host.ts";
 import type { Call, CallSink, Task } from "../host/task.ts";
 import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
@@ -23,8 +25,8 @@ export interface ScriptClient {
   readonly clientId: () => ClientId;
   /** Whether a commit or a failure is recorded with the line of its call. */
   readonly needsPlaces: boolean;
-  /** The task of its queue handlers, apart from their calls. */
-  readonly owner: Omit<Task, "calls">;
+  /** The task of its queue handlers. */
+  readonly owner: Task;
 }
 
 type Recorded = Extract<Operation, { readonly kind: "read" | "commit" }>;
@@ -36,33 +38,41 @@ export class CallRecorder implements CallSink {
     this.#options = options;
   }
 
-  /** Counts the call as one operation of its region. */
+  /** Adds the call to its region's latencies. It is not an operation. */
   ended(call: Pick<Call, "region" | "kind" | "intendedAtMs" | "endedAtMs" | "code">): void {
     // What precedes the load, such as the start of an application, counts only for durability.
     const { originAtMs } = this.#options.recorder;
     if (originAtMs === 0 || call.intendedAtMs < originAtMs) {
       return;
     }
-    if (call.code === null) {
-      this.#options.recorder.succeeded(call);
-    } else {
-      this.#options.recorder.failed(call, call.code);
-    }
+    this.#options.recorder.record({ ...call, operations: 0 });
   }
 
   /** Wraps the observer of a client. The long polls of watches and queue listeners are not recorded as calls. */
   recording(client: ScriptClient, observer: KvObserver): KvObserver {
     const { host } = this.#options;
-    const handlerTask = { ...client.owner, calls: this };
     return {
       ...observer,
       needsFrames: client.needsPlaces,
-      roundTrip: (operation, call, send) =>
-        operation.kind === "commit" || (operation.kind === "read" && call.method !== "watch")
-          ? this.#record(client, { operation, call }, () => observer.roundTrip(operation, call, send))
-          : host.serve(() => observer.roundTrip(operation, call, send)),
-      // A handler does not work for the task that started its listener.
-      message: (_, handle) => host.run(handlerTask, handle),
+      roundTrip: (operation, call, send) => {
+        if (operation.kind === "commit" || (operation.kind === "read" && call.method !== "watch")) {
+          return this.#record(client, { operation, call }, () => observer.roundTrip(operation, call, send));
+        }
+        scriptContext.getStore()?.task.calls.polled?.();
+        return host.serve(() => observer.roundTrip(operation, call, send));
+      },
+      message: async (_, handle) => {
+        try {
+          // A handler does not work for the task that started its listener.
+          return await host.run(client.owner, handle);
+        } catch (thrown) {
+          // Any other exception is how a handler asks for redelivery.
+          if (describeException(thrown).isAssertion) {
+            client.owner.fail(thrown);
+          }
+          throw thrown;
+        }
+      },
     };
   }
 
@@ -96,6 +106,8 @@ export class CallRecorder implements CallSink {
         code: outcome.kind === "failed" ? outcome.code : null,
         servedIn: outcome.kind === "read" && levelKind !== "strongRead" ? outcome.provenance.region : null,
         versionstamp,
+        isConflict: outcome.kind === "check_failed",
+        ...stalenessBoundOf(operation),
         place: outcome.kind === "committed" || outcome.kind === "failed" ? (call.frames()[0] ?? null) : null,
       });
     }
@@ -111,4 +123,10 @@ function isCounted(operation: Recorded, outcome: Outcome): boolean {
   return outcome.kind === "failed"
     ? outcome.code !== "closed"
     : operation.kind === "commit" || operation.ranges.length > 0;
+}
+
+function stalenessBoundOf(operation: Recorded): Pick<Call, "maxStalenessMs"> {
+  return operation.kind === "read" && operation.consistency.level === "bounded"
+    ? { maxStalenessMs: operation.consistency.maxStalenessMs }
+    : {};
 }

@@ -24,6 +24,8 @@ export interface FunctionRunnerOptions {
   readonly primaryRegion: () => Region;
 }
 
+const SERVER_ERROR_STATUS_MIN = 500;
+
 const OVERDUE: DescribedException = {
   kind: "overdue",
   text: `it had not returned ${formatDuration(FUNCTION_GRACE_MS)} after the last phase`,
@@ -63,9 +65,7 @@ export class FunctionRunner implements FunctionPort {
         HANDLE_ROUTER.run(route, () => this.#run(record, intendedAtMs, (app) => work(kv, app))),
       refuse: (intendedAtMs) => {
         const operation = record.begin(intendedAtMs);
-        const sample = { region: record.region, kind: null, intendedAtMs, endedAtMs: intendedAtMs };
-        this.#options.recorder.failed(sample, "resource_exhausted");
-        operation.end(intendedAtMs, "failed");
+        operation.errorCode = "resource_exhausted";
         this.#fail(record, operation, REFUSED);
       },
     };
@@ -83,7 +83,7 @@ export class FunctionRunner implements FunctionPort {
   }
 
   async #run(record: FunctionRecord, intendedAtMs: number, work: (app: unknown) => unknown): Promise<void> {
-    const { clock, host, ended, copies } = this.#options;
+    const { clock, host, ended, copies, recorder } = this.#options;
     const copy = copies.get(record.region);
     const operation = record.begin(intendedAtMs);
     const { promise, resolve } = Promise.withResolvers<void>();
@@ -104,17 +104,33 @@ export class FunctionRunner implements FunctionPort {
       return this.#running.has(end);
     };
     const fail = (thrown: unknown): void => end(describeException(thrown));
-    const task: Task = { ended, fail, discard, calls: { ended: (call) => this.#addCall(record, operation, call) } };
-    const succeed = (): void => {
-      operation.end(clock.nowMs(), "succeeded");
-      end(null);
+    const calls: CallSink = {
+      polled: () => {
+        record.hasUsedCluster = true;
+      },
+      ended: (call) => this.#addCall(record, operation, call),
+    };
+    const task: Task = { ended, fail, discard, calls };
+    const onReturn = (result: unknown): void => {
+      const status = findStatus(result);
+      operation.status = status;
+      if (operation.outcome !== "running") {
+        end(null);
+      } else if (status !== null && status >= SERVER_ERROR_STATUS_MIN) {
+        end({ kind: `status ${status}`, text: `it returned status ${status}`, place: null, isAssertion: false });
+      } else {
+        const endedAtMs = clock.nowMs();
+        operation.end(endedAtMs, "succeeded");
+        recorder.record({ region: record.region, kind: null, intendedAtMs, endedAtMs, code: null, operations: 1 });
+        end(null);
+      }
     };
     this.#running.add(end);
     await host.waits?.resume();
     host
       .run(task, async () => await requirePromise(work(copy?.exports)), copy)
       .finally(() => host.waits?.check(task, () => `the end of ${record.name}`))
-      .then(succeed, fail);
+      .then(onReturn, fail);
     await promise;
   }
 
@@ -122,21 +138,19 @@ export class FunctionRunner implements FunctionPort {
     const { calls, primaryRegion } = this.#options;
     calls.ended(call);
     const isToPrimary = call.servedIn === null || (call.servedIn !== call.region && call.servedIn === primaryRegion());
-    record.addCall(operation, {
-      isToPrimary,
-      hasFailed: call.code !== null,
-      versionstamp: call.versionstamp,
-      place: call.place,
-    });
+    record.addCall(operation, call, isToPrimary);
   }
 
   #fail(record: FunctionRecord, operation: FunctionOperation, exception: DescribedException): void {
     const { clock, recorder } = this.#options;
-    const { intendedAtMs, hasFailedCall, outcome } = operation;
+    const { intendedAtMs, errorCode, outcome } = operation;
     const endedAtMs = clock.nowMs();
-    // If one of the operation's calls failed, the region has already counted that failure.
-    if (!hasFailedCall && outcome !== "failed") {
-      recorder.failed({ region: record.region, kind: null, intendedAtMs, endedAtMs }, "function_failed");
+    const sample = { region: record.region, kind: null, intendedAtMs, endedAtMs };
+    if (outcome === "succeeded") {
+      recorder.record({ ...sample, code: null, operations: -1 });
+    }
+    if (outcome !== "failed") {
+      recorder.failed(sample, errorCode ?? "function_failed");
     }
     operation.end(endedAtMs, "failed");
     // The error of a list's batch has no frame of the application.
@@ -156,4 +170,9 @@ function requirePromise(result: unknown): unknown {
     throw new TypeError("the function returned no promise; make it async, and await its calls");
   }
   return result;
+}
+
+/** The tag also identifies the Response classes of libraries, which `instanceof` would miss. */
+function findStatus(result: unknown): number | null {
+  return Object.prototype.toString.call(result) === "[object Response]" ? (result as Response).status : null;
 }

@@ -58,13 +58,14 @@ export class Measurement implements CallSink {
     // A failure that the function caught is a failure all the same.
     const caught = code === null ? calls.filter((call) => call.code !== null) : [];
     for (const call of caught) {
-      this.#outer.ended(call);
+      this.#outer.ended({ ...call, isMeasured: call.kind === this.#label.kind && this.#fits(call) });
     }
     if (caught.length === 0 || calls.some((call) => call.code === null && this.#fits(call))) {
       const { kind } = this.#label;
       this.#outer.ended({
         ...this.#label,
         levelKind: kind,
+        isMeasured: true,
         endedAtMs,
         code,
         servedIn: null,

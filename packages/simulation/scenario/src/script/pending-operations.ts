@@ -6,6 +6,21 @@ export class PendingOperations {
   readonly #abandoned = Promise.withResolvers<void>();
   #isClosed = false;
   #hasCutOff = false;
+  #handlersRunning = 0;
+  #hasHandled = false;
+  readonly #isExempt: () => boolean;
+
+  /** @param isExempt whether the calling code may still send after `close` */
+  constructor(isExempt = (): boolean => false) {
+    this.#isExempt = isExempt;
+  }
+
+  /** Whether a queue handler has been running since the previous call. */
+  takeHandlerActivity(): boolean {
+    const wasActive = this.#hasHandled || this.#handlersRunning > 0;
+    this.#hasHandled = false;
+    return wasActive;
+  }
 
   /** Whether the script started an operation after `close`. */
   get hasCutOff(): boolean {
@@ -20,7 +35,7 @@ export class PendingOperations {
         if ((operation.kind !== "read" && operation.kind !== "commit") || call.method === "watch") {
           return observer.roundTrip(operation, call, send);
         }
-        if (this.#isClosed) {
+        if (this.#isClosed && !this.#isExempt()) {
           this.#hasCutOff = true;
           return new Promise(() => {});
         }
@@ -31,11 +46,17 @@ export class PendingOperations {
         return outcome;
       },
       // A queue message that arrives after the end must not count as work that the script forgot to await.
-      message: (call, handle) => {
+      message: async (call, handle) => {
         if (this.#isClosed) {
           return new Promise(() => {});
         }
-        return observer.message === undefined ? handle() : observer.message(call, handle);
+        this.#handlersRunning += 1;
+        try {
+          return await (observer.message === undefined ? handle() : observer.message(call, handle));
+        } finally {
+          this.#handlersRunning -= 1;
+          this.#hasHandled = true;
+        }
       },
     };
   }
@@ -46,6 +67,11 @@ export class PendingOperations {
    */
   async close(): Promise<void> {
     this.#isClosed = true;
+    await this.settled();
+  }
+
+  /** Waits for the operations now in flight. */
+  async settled(): Promise<void> {
     await Promise.race([Promise.allSettled(this.#outcomes), this.#abandoned.promise]);
   }
 

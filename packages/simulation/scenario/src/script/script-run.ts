@@ -1,24 +1,29 @@
-// The script of one run: its play, its function workloads, and the clients of both.
-import { assert, type ClientId, KvorumError, type Region } from "@kvorum/base";
+// The script of one run: its setup, play, function workloads and teardown, and their clients.
+
+import { assert, type ClientId, formatDuration, KvorumError, mustExist, type Region } from "@kvorum/base";
 import type { Cluster, ClusterKv } from "@kvorum/cluster";
 import { HANDLE_ROUTER, type Route } from "@kvorum/hook/host";
 import type { Check } from "@kvorum/report";
 import { Kv, type KvObserver } from "@kvorum/sdk";
 import { ApplicationCopy } from "../host/application-copy.ts";
 import { BroadcastChannels } from "../host/broadcast-channels.ts";
+import { scriptContext } from "../host/context.ts";
 import { describeException } from "../host/describe-exception.ts";
 import { prepareProcess, ScriptHost } from "../host/script-host.ts";
 import { type CallSink, exceptionText, type Task } from "../host/task.ts";
-import { FUNCTION_GRACE_MS } from "../limits.ts";
+import { FUNCTION_GRACE_MS, QUEUE_IDLE_MS } from "../limits.ts";
 import { LinkedAbortController } from "../linked-abort-controller.ts";
 import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
+import type { Scenario } from "../schema/scenario-schema.ts";
 import type { Timeline } from "../timeline/timeline.ts";
 import type { ClientRequest } from "../workload/workload-driver.ts";
 import { CallRecorder, type ScriptClient } from "./call-recorder.ts";
 import { FunctionRunner } from "./function-runner.ts";
+import { HookRun } from "./hook-run.ts";
 import { realWaitChecks, realWaitWarnings, sharedMemoryWarnings } from "./host-findings.ts";
 import { PendingOperations } from "./pending-operations.ts";
+import { PlayCalls } from "./play-calls.ts";
 import { createStage, type Play, type StageNotes } from "./stage.ts";
 import { Stalls } from "./stalls.ts";
 
@@ -30,7 +35,7 @@ export interface OpenOptions {
 }
 
 export interface ScriptRunOptions {
-  readonly scenario: { readonly application?: (() => Promise<unknown>) | undefined };
+  readonly scenario: Pick<Scenario, "application" | "setup" | "teardown">;
   readonly cluster: Cluster;
   readonly recorder: RunRecorder;
   readonly writes: AcknowledgedWrites;
@@ -50,12 +55,14 @@ interface Load {
 }
 
 const PLAY_CLIENT = "play";
+const BUSY_QUEUES_WARNING = `Queue handlers were still running ${formatDuration(FUNCTION_GRACE_MS)} after the load, so the teardown may have seen unfinished work.`;
 const NO_ROUTE: Route = { open: refuseHandle, ended: AbortSignal.abort() };
 
 export class ScriptRun {
   readonly notes: StageNotes = { counts: new Map(), checks: [] };
   readonly stalls = new Stalls();
   readonly functions: FunctionRunner;
+  readonly playCalls: PlayCalls;
   readonly #options: ScriptRunOptions;
   readonly #host: ScriptHost;
   readonly #calls: CallRecorder;
@@ -65,7 +72,12 @@ export class ScriptRun {
   readonly #loadEnded: LinkedAbortController;
   readonly #closed = new AbortController();
   readonly #playTask: Task;
-  readonly #pending = { play: new PendingOperations(), functions: new PendingOperations() };
+  readonly #hooks: Readonly<Record<"setup" | "teardown", HookRun>>;
+  readonly #teardownEnded: LinkedAbortController;
+  readonly #pending = {
+    play: new PendingOperations(() => this.#isInTeardown()),
+    functions: new PendingOperations(() => this.#isInTeardown()),
+  };
   readonly #playClients: ClusterKv[] = [];
   readonly #copies = new Map<string, ApplicationCopy>();
   /** Those in which the script's code has a client of its own. */
@@ -73,6 +85,9 @@ export class ScriptRun {
   /** The first of each job. */
   readonly #cronFailures = new Map<string, string>();
   #timeline: Timeline | undefined;
+  /** In the primary region. */
+  #hookClient: ClusterKv | undefined;
+  #areQueuesBusy = false;
 
   constructor(options: ScriptRunOptions) {
     const { cluster, recorder, writes, signal } = options;
@@ -84,9 +99,15 @@ export class ScriptRun {
     this.#playStopped = new LinkedAbortController(signal);
     this.#playEnded = new LinkedAbortController(this.#playStopped.signal);
     this.#loadEnded = new LinkedAbortController(signal);
+    this.#teardownEnded = new LinkedAbortController(signal);
+    this.#hooks = {
+      setup: new HookRun("setup", { ended: this.#loadEnded.signal, calls: this.#calls }),
+      teardown: new HookRun("teardown", { ended: this.#teardownEnded.signal, calls: { ended: () => {} } }),
+    };
+    this.playCalls = new PlayCalls(recorder, (region) => this.functions.records.some((it) => it.region === region));
     const calls: CallSink = {
       ended: (call) => {
-        this.#calls.ended(call);
+        this.playCalls.ended(call);
         this.stalls.add(call);
       },
     };
@@ -118,7 +139,12 @@ export class ScriptRun {
 
   get checks(): readonly Check[] {
     const { waits } = this.#host;
-    return [...(waits ? realWaitChecks(waits) : []), ...this.notes.checks];
+    const hooks = (["setup", "teardown"] as const).filter((name) => this.#options.scenario[name] !== undefined);
+    return [
+      ...(waits ? realWaitChecks(waits) : []),
+      ...this.notes.checks,
+      ...hooks.map((name) => this.#hooks[name].check),
+    ];
   }
 
   get warnings(): readonly string[] {
@@ -128,6 +154,7 @@ export class ScriptRun {
       ...(hasImported && regions.size > 1 ? sharedMemoryWarnings() : []),
       ...(waits ? realWaitWarnings(waits) : []),
       ...this.#cronFailures.values(),
+      ...(this.#areQueuesBusy ? [BUSY_QUEUES_WARNING] : []),
     ];
   }
 
@@ -139,19 +166,55 @@ export class ScriptRun {
     const {
       cluster,
       seed,
-      scenario: { application },
+      scenario: { application, setup, teardown },
     } = this.#options;
     const request = { name: PLAY_CLIENT, region: this.#primaryRegion() };
-    const hasRegion = this.functions.records.length > 0 || application !== undefined;
-    const route = hasRegion
-      ? (await this.#openForFunctions(request)).route
-      : { open: refuseHandle, ended: this.#closed.signal };
+    const hasRegion = this.functions.records.length > 0 || (application ?? setup ?? teardown) !== undefined;
+    const client = hasRegion ? await this.#openForFunctions(request) : undefined;
+    const route = client?.route ?? { open: refuseHandle, ended: this.#closed.signal };
+    this.#hookClient = client?.kv;
     const task = { ended: this.#loadEnded.signal, fail: this.#playTask.fail, calls: this.#calls };
     this.#host.attach({ cluster, seed, task });
     HANDLE_ROUTER.setDefault(route);
     if (application !== undefined) {
       await this.#startCopies(application, task);
     }
+  }
+
+  /** After `prepare`. @returns false if the setup failed */
+  async setUp(): Promise<boolean> {
+    await this.#runHook("setup");
+    return this.#hooks.setup.check.ok;
+  }
+
+  /** After `stopCalls`, on converged replicas. */
+  async tearDown(): Promise<void> {
+    if (this.#options.scenario.teardown !== undefined) {
+      // Virtual time stopped waiting for real work when the load ended.
+      this.#host.waits?.attach(this.#options.cluster.clock, this.#teardownEnded.signal);
+      await this.#runHook("teardown");
+      this.#teardownEnded.abort();
+    }
+  }
+
+  async #runHook(name: "setup" | "teardown"): Promise<void> {
+    const { scenario, cluster } = this.#options;
+    const hook = scenario[name];
+    if (hook !== undefined) {
+      const kv = mustExist(this.#hookClient, `the client of the ${name}`);
+      const copy = this.#copies.get(cluster.topology.primaryRegion);
+      await this.#hooks[name].run(() => hook(kv, { app: copy?.exports }), {
+        clock: cluster.clock,
+        host: this.#host,
+        copy,
+      });
+      await this.#pending.functions.settled();
+    }
+  }
+
+  #isInTeardown(): boolean {
+    const { task } = this.#hooks.teardown;
+    return scriptContext.getStore()?.task === task && !task.ended.aborted;
   }
 
   /** One after the other, the primary region's first, so that a seed repeats what they write. */
@@ -198,10 +261,9 @@ export class ScriptRun {
     const { cluster, recorder, seed } = this.#options;
     const { signal } = this.#playStopped;
     this.#timeline = timeline;
-    ended.addEventListener("abort", () => {
-      this.#playEnded.abort();
-      this.#loadEnded.abort();
-    });
+    if (this.#options.scenario.teardown === undefined) {
+      ended.addEventListener("abort", () => this.#endTasks());
+    }
     this.#startCronJobs();
     if (this.functions.records.length > 0) {
       // It never rejects, and ends with the load.
@@ -225,7 +287,31 @@ export class ScriptRun {
 
   /** Waits for the calls now in flight, and sends no further ones. */
   async stopCalls(): Promise<void> {
+    if (this.#options.scenario.teardown !== undefined) {
+      await this.#drainQueues();
+      this.#endTasks();
+    }
     await Promise.all(Object.values(this.#pending).map((pending) => pending.close()));
+    this.playCalls.finish();
+  }
+
+  /** An invariant may depend on the messages that the last operations enqueued. */
+  async #drainQueues(): Promise<void> {
+    const {
+      cluster: { clock },
+      signal,
+    } = this.#options;
+    const deadlineMs = clock.nowMs() + FUNCTION_GRACE_MS;
+    do {
+      await clock.sleepUntil(clock.nowMs() + QUEUE_IDLE_MS, signal);
+      const activities = Object.values(this.#pending).map((pending) => pending.takeHandlerActivity());
+      this.#areQueuesBusy = !signal.aborted && activities.includes(true);
+    } while (this.#areQueuesBusy && clock.nowMs() < deadlineMs);
+  }
+
+  #endTasks(): void {
+    this.#playEnded.abort();
+    this.#loadEnded.abort();
   }
 
   /** Detaches the handles of Deno.openKv(), and the router, which would retain the whole run. */
@@ -250,7 +336,7 @@ export class ScriptRun {
 
   async #openForPlay(request: ClientRequest, { isProbe }: { readonly isProbe: boolean }): Promise<ClusterKv> {
     const { play: pending } = this.#pending;
-    const client = { region: request.region, needsPlaces: false, owner: this.#playTask };
+    const client = { region: request.region, needsPlaces: false, owner: { ...this.#playTask, calls: this.playCalls } };
     const kv = await this.#options.open(request, {
       isProbe,
       wrap: isProbe ? (observer) => pending.recording(observer) : this.#recording(client, pending),
@@ -262,7 +348,7 @@ export class ScriptRun {
   }
 
   async #openForFunctions(request: ClientRequest): Promise<{ kv: ClusterKv; route: Route }> {
-    const owner = { ended: this.#loadEnded.signal, fail: this.#playTask.fail };
+    const owner = { ended: this.#loadEnded.signal, fail: this.#playTask.fail, calls: this.#calls };
     const wrap = this.#recording({ region: request.region, needsPlaces: true, owner }, this.#pending.functions);
     const kv = await this.#options.open(request, { wrap });
     assert(kv instanceof Kv, "a cluster's client is a Kv");

@@ -112,7 +112,12 @@ export function createStage(parts: StageParts): Stage {
       const region = resolveClientRegion(cluster.topology, name);
       const client = await serve(() => parts.openProbeClient(region));
       const probe = createStageProbe({ client, region, clock: cluster.clock, recorder, signal, statuses });
-      return { timeToVisible: (key, versionstamp) => serve(() => probe.timeToVisible(key, versionstamp)) };
+      return {
+        timeToVisible: (key, versionstamp) => {
+          scriptContext.getStore()?.task.calls.polled?.();
+          return serve(() => probe.timeToVisible(key, versionstamp));
+        },
+      };
     },
     statuses: () => serve(statuses),
     inflict: (action) => serve(() => timeline.inflict(action)),

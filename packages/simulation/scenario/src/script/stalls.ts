@@ -27,14 +27,16 @@ interface Sample {
 
 interface Series extends Pick<Omission, "region" | "kind"> {
   readonly samples: Sample[];
+  readonly isMeasured: boolean;
 }
 
 export class Stalls {
   readonly #series = new Map<string, Series>();
 
-  add({ region, kind, intendedAtMs, endedAtMs, code }: Call): void {
-    const series = this.#series.get(`${region} ${kind}`) ?? { region, kind, samples: [] };
-    this.#series.set(`${region} ${kind}`, series);
+  add({ region, kind, intendedAtMs, endedAtMs, code, isMeasured = false }: Call): void {
+    const key = `${region} ${kind} ${isMeasured}`;
+    const series = this.#series.get(key) ?? { region, kind, isMeasured, samples: [] };
+    this.#series.set(key, series);
     series.samples.push({ fromMs: intendedAtMs, toMs: endedAtMs, hasFailed: code !== null });
   }
 
@@ -45,7 +47,10 @@ export class Stalls {
   omissions(endAtMs: number): readonly Omission[] {
     const all = [...this.#series.values()];
     const stalls = all.flatMap(({ samples }) => stallsAmong(samples)).sort((a, b) => a.toMs - b.toMs);
-    return stalls.length === 0 ? [] : all.flatMap((series) => omissionsOf(series, stalls, endAtMs));
+    const reported = all.filter(
+      ({ region, kind, isMeasured }) => isMeasured || !this.#series.has(`${region} ${kind} true`),
+    );
+    return stalls.length === 0 ? [] : reported.flatMap((series) => omissionsOf(series, stalls, endAtMs));
   }
 }
 

@@ -6,11 +6,15 @@ import {
   findResult,
   formatOf,
   isReportOk,
+  outcomeOf,
   type Report,
   type Result,
   regionSummaryOf,
+  runVerdictOf,
   type Uncertainty,
+  type Verdict,
   withMargin,
+  worstVerdict,
 } from "@kvorum/report";
 
 /** A metric's minimum, median and maximum over all seeds. */
@@ -36,9 +40,13 @@ export interface FailedSeed {
 export interface SeedSummary {
   readonly scenario: string;
   readonly ok: boolean;
+  /** The worst of any seed. */
+  readonly verdict: Verdict;
   readonly runs: number;
   readonly failed: readonly FailedSeed[];
-  /** The seed with the most failed checks; ties go to the highest p99 replication lag in any region. */
+  /** The seeds with inconclusive checks. */
+  readonly inconclusive: readonly FailedSeed[];
+  /** The seed with the most failed checks, then inconclusive ones; ties go to the highest p99 replication lag in any region. */
   readonly worstSeed: number;
   readonly figures: readonly SeedRange[];
   /** Metrics that never ended under these seeds, or are known only from below. Their ranges cover the other seeds. */
@@ -69,7 +77,10 @@ const RUN_METRICS = [
 /** Precondition: at least one report, all of the same scenario. */
 export function summarizeSeeds(reports: readonly Report[]): SeedSummary {
   const failed = reports.filter((report) => !isReportOk(report));
-  const worst = reports.toSorted((a, b) => failuresOf(b) - failuresOf(a) || lagOf(b) - lagOf(a))[0];
+  const worst = reports.toSorted(
+    (a, b) =>
+      failuresOf(b) - failuresOf(a) || inconclusiveOf(b).length - inconclusiveOf(a).length || lagOf(b) - lagOf(a),
+  )[0];
   // A count of outages says nothing about a scenario that never has one.
   const ofRun = RUN_METRICS.filter((name) => name !== "outages.count" || reports.some((it) => it.outages.length > 0));
   const results = reports.flatMap((report) =>
@@ -82,11 +93,15 @@ export function summarizeSeeds(reports: readonly Report[]): SeedSummary {
   return {
     scenario: worst?.scenario ?? "",
     ok: failed.length === 0,
+    verdict: worstVerdict(reports.map(runVerdictOf)),
     runs: reports.length,
     failed: failed.map(({ seed, checks }) => ({
       seed,
       checks: checks.filter(({ ok }) => !ok).map(({ name, detail }) => ({ name, detail })),
     })),
+    inconclusive: reports
+      .map((report) => ({ seed: report.seed, checks: inconclusiveOf(report) }))
+      .filter(({ checks }) => checks.length > 0),
     worstSeed: worst?.seed ?? 0,
     figures: byMetric.flatMap((all) => seedRangeOf(all.filter(({ high }) => high < Infinity))),
     unbounded: byMetric
@@ -106,6 +121,12 @@ export function formatSeedRange(range: SeedRange): readonly string[] {
 
 function failuresOf({ checks }: Report): number {
   return checks.filter(({ ok }) => !ok).length;
+}
+
+function inconclusiveOf({ checks }: Report): FailedSeed["checks"] {
+  return checks
+    .filter((check) => outcomeOf(check) === "inconclusive")
+    .map(({ name, detail, notJudged }) => ({ name, detail: `${detail}; ${notJudged}` }));
 }
 
 function lagOf({ regions }: Report): number {

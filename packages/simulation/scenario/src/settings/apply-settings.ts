@@ -65,11 +65,13 @@ export function settingsText(settings: Settings): string {
     .join(" ");
 }
 
-/** Unlike structuredClone, it keeps a workload's function, and separates YAML aliases so that a path changes one place only. */
+/** Unlike structuredClone, it keeps a script's functions, and separates YAML aliases so that a path changes one place only. */
 function copyOf(input: object): { topology: { links: Record<string, unknown>[] } } {
   const functions: unknown[] = [];
-  const text = JSON.stringify(input, (name, value) => (name === "run" ? functions.push(value) - 1 : value));
-  return JSON.parse(text, (name, value) => (name === "run" ? functions[value] : value));
+  const text = JSON.stringify(input, (_, value) =>
+    typeof value === "function" ? { $function: functions.push(value) - 1 } : value,
+  );
+  return JSON.parse(text, (_, value) => functions[value?.$function] ?? value);
 }
 
 /** The new primary region gets as many voters as the old one had, so that candidates tolerate the same failures. */

@@ -13,7 +13,7 @@ test.each(CASES)("%s workload: passes, and fails against a broken store", async 
   const options = { workload: { kind, ratePerSecond: 20 }, durationMs: 1_000 };
   await using correct = await startSim(options);
   await correct.play();
-  expect(correct.driver.checks.map(outcomeOf)).toEqual(["holds"]);
+  expect(correct.driver.checks.map(outcomeOf)).toEqual(["passed"]);
   await using wrong = await startSim({ ...options, disturb: (client) => withMethods(client, broken(client)) });
   await wrong.play();
   expect(wrong.driver.checks.map(outcomeOf)).toEqual(["failed"]);

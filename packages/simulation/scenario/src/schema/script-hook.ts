@@ -1,0 +1,11 @@
+// The fields `setup` and `teardown` of a script.
+import type { ClusterKv } from "@kvorum/cluster";
+import { z } from "zod";
+
+/** A script's `setup` or `teardown`. The client and the copy of the `application` are in the topology's primary region. */
+export type ScriptHook<App = unknown> = (kv: ClusterKv, context: { readonly app: App }) => unknown;
+
+export const scriptHookSchema = z.custom<ScriptHook>(
+  (hook) => typeof hook === "function",
+  "expected a function such as async (kv) => { … }, which only a script can have",
+);

@@ -1,0 +1,64 @@
+// Runs a script's setup or teardown as a task, and keeps its check.
+import { formatDuration } from "@kvorum/base";
+import type { ClusterClock } from "@kvorum/cluster";
+import { type Check, leaveUnchecked } from "@kvorum/report";
+import type { Copy } from "../host/context.ts";
+import { describeException } from "../host/describe-exception.ts";
+import type { ScriptHost } from "../host/script-host.ts";
+import { exceptionText, type Task } from "../host/task.ts";
+import { SCRIPT_HOOK_MS_MAX } from "../limits.ts";
+import { LinkedAbortController } from "../linked-abort-controller.ts";
+
+interface HookParts {
+  readonly clock: ClusterClock;
+  readonly host: ScriptHost;
+  readonly copy: Copy | undefined;
+}
+
+export class HookRun {
+  readonly task: Task;
+  readonly #name: string;
+  readonly #finished: LinkedAbortController;
+  #hasReturned = false;
+  /** The first. It may follow the return, as that of a timer does. */
+  #failure: string | null = null;
+
+  constructor(name: "setup" | "teardown", { ended, calls }: Pick<Task, "ended" | "calls">) {
+    this.#name = name;
+    this.#finished = new LinkedAbortController(ended);
+    const fail = (thrown: unknown): void => {
+      this.#failure ??= exceptionText(describeException(thrown));
+      this.#finished.abort();
+    };
+    this.task = { ended, calls, fail };
+  }
+
+  get check(): Check {
+    const check = { name: `script: ${this.#name}`, ok: this.#failure === null, detail: this.#failure ?? "passed" };
+    return this.#hasReturned || !check.ok
+      ? check
+      : leaveUnchecked(
+          { ...check, detail: "not completed" },
+          "the run stopped early, or the replicas did not converge",
+        );
+  }
+
+  /** Resolves when `work` has returned, failed or timed out, or the run is stopped. */
+  async run(work: () => unknown, { clock, host, copy }: HookParts): Promise<void> {
+    const { signal } = this.#finished;
+    if (signal.aborted) {
+      return;
+    }
+    const deadline = clock.sleepUntil(clock.nowMs() + SCRIPT_HOOK_MS_MAX, signal);
+    const onReturn = (): void => {
+      this.#hasReturned = true;
+      this.#finished.abort();
+    };
+    await host.waits?.resume();
+    host.run(this.task, async () => await work(), copy).then(onReturn, this.task.fail);
+    await deadline;
+    if (!signal.aborted) {
+      this.#failure = `it had not returned after ${formatDuration(SCRIPT_HOOK_MS_MAX)}`;
+    }
+  }
+}
