@@ -89,6 +89,18 @@ export const PROGRESS = {
   proofMs: 2_500,
 } as const;
 
+/** The check that a rebuilt replica serves reads again. Times in virtual ms. */
+export const REBUILD = {
+  /** The share of the runs that have it, and the share of those that force a failover instead of wiping a disk. */
+  share: 0.5,
+  failoverShare: 0.35,
+  /** Shorter than the shortest flush. */
+  writeIntervalMs: 40,
+  flushesMs: [100, 200, 400],
+  /** Writes precede each fault for this long: less than the shortest region lease. */
+  leadMs: 300,
+} as const;
+
 /** A disk fault that the quorum cannot tolerate waits this long, in virtual ms. It is then postponed to the recovery phase. */
 export const DISK_FAULT_WAIT_MS_MAX = 10_000;
 

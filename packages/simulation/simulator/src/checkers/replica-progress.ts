@@ -199,16 +199,16 @@ export class BacklogCheck {
   }
 }
 
-function read(node: SimDatacenter, consistency: Consistency): Promise<Outcome> {
+export function read(node: SimDatacenter, consistency: Consistency): Promise<Outcome> {
   return node.submit({ kind: "read", ranges: [NO_KEYS], consistency, timeoutMs: PROGRESS.readTimeoutMs });
 }
 
 /** The index of the state that was read; null if the read failed. */
-function indexOf(outcome: Outcome): number | null {
+export function indexOf(outcome: Outcome): number | null {
   return outcome.kind === "read" ? partsOfVersionstamp(outcome.provenance.versionstamp).index : null;
 }
 
-function describeOutcome(outcome: Outcome): string {
+export function describeOutcome(outcome: Outcome): string {
   if (outcome.kind === "failed") {
     return `${outcome.code}: ${outcome.message}`;
   }

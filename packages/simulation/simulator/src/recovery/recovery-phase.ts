@@ -5,10 +5,11 @@ import { drawOne } from "@kvorum/cluster";
 import { membersOf } from "@kvorum/raft";
 import type { ReplicaSettings } from "@kvorum/replica";
 import type { FaultSchedule } from "../faults/fault-schedule.ts";
-import { RECOVERY } from "../limits.ts";
+import { REBUILD, RECOVERY } from "../limits.ts";
 import type { Violation } from "../trace/violation.ts";
 import type { SimulatedWorld } from "../world/world.ts";
 import { editTopology, restoreOneNode } from "./operator-mistakes.ts";
+import { rebuildReplicas } from "./rebuild-replicas.ts";
 import { RecoveryRun, ViolationError } from "./recovery-run.ts";
 import { restoreDrill, restoreInPlace } from "./restore-procedures.ts";
 import { wipeRegion } from "./wipe-region.ts";
@@ -69,6 +70,11 @@ export async function runRecoveryPhase(
   try {
     await normalize(run);
     await injectPostponed(run, faults);
+    if (canSpareNode(run) && createPrng(seed, "rebuild").float() < REBUILD.share) {
+      await rebuildReplicas(run, faults);
+      run = new RecoveryRun(world, random, settings, "rebuilt");
+      await normalize(run);
+    }
     if (run.chance(RECOVERY.mistakeShare)) {
       await performOne(MISTAKES);
       // The mistake's checks have ended its load.

@@ -20,7 +20,10 @@ import { type AcknowledgedWrite, holds, WriteLoad } from "./write-load.ts";
 export class ViolationError extends Error {
   readonly violation: Violation;
 
-  constructor(checker: "one-history" | "data-kept" | "membership" | typeof PROGRESS_CHECKER, message: string) {
+  constructor(
+    checker: "one-history" | "data-kept" | "membership" | "local-reads" | "monotonic-replica" | typeof PROGRESS_CHECKER,
+    message: string,
+  ) {
     super(message);
     this.violation = { judge: checker, message };
   }

@@ -73,6 +73,8 @@ export const CORPUS_PROBES: readonly string[] = [
   "read_eventual",
   "read_session",
   "read_strong",
+  "rebuild_after_failover_checked",
+  "rebuild_after_wipe_checked",
   "record_expired",
   "restart_in_partition_checked",
   "restore_checked",
