@@ -2,7 +2,6 @@
 import { mustExist } from "@kvorum/base";
 import { votersOf } from "@kvorum/wan";
 import { expect, test } from "vitest";
-import { TRANSFER_BURST_DELAY_MS } from "../../packages/core/replica/src/limits.ts";
 import { ReplicaCluster, setOperation } from "../support/replica-cluster.ts";
 
 const SINGAPORE = "asia-southeast1-a";
@@ -25,8 +24,7 @@ async function narrowed(
 ) {
   const cluster = new ReplicaCluster({ seed: 1, settings });
   const leader = await cluster.untilLeader();
-  // Until the other regions have the burst window. With a short log they would need a snapshot too, which the leader would then reuse.
-  await cluster.clock.advance(2000 + TRANSFER_BURST_DELAY_MS);
+  await cluster.clock.advance(2000);
   const ends = between(leader, cluster);
   cluster.sim.network.change({ changes: [{ ...ends, bothWays: true, bandwidthBytesPerSecond: BYTES_PER_SECOND }] });
   return { cluster, leader };

@@ -87,8 +87,8 @@ export const TRANSFER_BURST_BYTES = 4 * 1024 * 1024;
 /** A window may queue for this long beyond a round trip, in ms: twice the longest wait for a credit. */
 export const TRANSFER_QUEUE_MS = 200;
 /**
- * A new subscription does not use the burst window for this long, in ms. After a fault every learner of a region pulls over the WAN, and
- * by then only the relay does.
+ * A new subscription that may share its link does not use the burst window for this long, in ms. After a fault every learner of a region
+ * pulls over the WAN, and by then only the relay does.
  */
 export const TRANSFER_BURST_DELAY_MS = 3_000;
 /** A longer first round trip, in ms, may have waited behind another transfer: the matrix's longest (0.4 s) and the wait for a credit. */

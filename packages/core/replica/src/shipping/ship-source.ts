@@ -1,6 +1,7 @@
 // The sending side of log shipping: pushes committed entries to subscribed learners, each within the credit that it has
 // granted and the window that its link can carry.
 import { addMs, createLogIndex, type DatacenterId, type Epoch, type InstantMs, type LogIndex } from "@kvorum/base";
+import type { Membership } from "../cluster/membership.ts";
 import {
   SHIP_BATCH_BYTES_MAX,
   SHIP_HEARTBEAT_IDLE_INTERVAL_MS,
@@ -72,6 +73,7 @@ export interface SourceState {
 export interface ShipSourceOptions {
   readonly transport: PeerTransport;
   readonly commitTimes: CommitTimes;
+  readonly membership: Pick<Membership, "region" | "members" | "findRegion">;
   readonly verify: (learner: DatacenterId, pull: Pull) => PullVerdict;
   /** Offers a snapshot to a learner that needs compacted entries. */
   readonly offerSnapshot: (learner: DatacenterId, subscription: number) => void;
@@ -161,7 +163,7 @@ export class ShipSource {
         this.#sendEntries(subscription, state);
       }
       if (subscription.nextIndex > log.commitIndex) {
-        window.drained(now);
+        window.drained(now, () => this.#mayShareLink(subscription.learner, state));
       }
       if (!isHeartbeatDue(subscription, state)) {
         continue;
@@ -180,6 +182,20 @@ export class ShipSource {
       this.#options.transport.send(learner, { kind: "ship_refused", subscription: id, reason });
     }
     this.#subscriptions.clear();
+  }
+
+  /**
+   * A burst should cross the WAN once per region: to its relay or, while that is down, to the one learner that pulls from the leader.
+   * Any other learner of another region has probably just lost its source, as have its siblings.
+   */
+  #mayShareLink(learner: DatacenterId, { log }: SourceState): boolean {
+    const { membership } = this.#options;
+    const region = membership.findRegion(learner);
+    const siblings = membership.members.filter((it) => it.region === region).map((it) => it.datacenter);
+    if (region === membership.region || siblings[0] === learner) {
+      return false;
+    }
+    return !log.isLeader || siblings.some((sibling) => sibling !== learner && this.#subscriptions.has(sibling));
   }
 
   #subscribe(learner: DatacenterId, pull: Pull, state: SourceState): void {

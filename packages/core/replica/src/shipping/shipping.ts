@@ -57,6 +57,7 @@ export class Shipping {
     this.#entries = new ShipSource({
       transport,
       commitTimes,
+      membership: options.membership,
       verify: (learner, pull) => this.#verifyPull(learner, pull),
       offerSnapshot: (learner, subscription) => this.#offerSnapshot(learner, subscription),
     });

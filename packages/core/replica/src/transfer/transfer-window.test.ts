@@ -13,20 +13,23 @@ test.for([
   window.acknowledged(1, createInstantMs(300));
   window.acknowledged(2, createInstantMs(600));
   if (isDrained) {
-    window.drained(createInstantMs(600));
+    window.drained(createInstantMs(600), () => false);
   }
   window.sent(3, 50_000, createInstantMs(10_000));
   window.acknowledged(3, createInstantMs(12_000));
   expect(window.sizeBytes).toBe(sizeBytes);
 });
 
-test("transfer window: a new sender that keeps up gets the burst window after three seconds", () => {
+test.for([
+  ["at once on a link of its own", false, [4_194_304, 4_194_304, 4_194_304]],
+  ["after three seconds on a link that it may share", true, [16_384, 16_384, 4_194_304]],
+] as const)("transfer window: a new sender that keeps up gets the burst window %s", ([, mayShareLink, expected]) => {
   const window = new TransferWindow();
   const sizes = [5_000, 7_900, 8_000].map((atMs) => {
-    window.drained(createInstantMs(atMs));
+    window.drained(createInstantMs(atMs), () => mayShareLink);
     return window.sizeBytes;
   });
-  expect(sizes).toEqual([16_384, 16_384, 4_194_304]);
+  expect(sizes).toEqual(expected);
 });
 
 test.for([

@@ -5,8 +5,8 @@
 // rate delivers in a target time of about two unloaded round trips. So it more than doubles per round trip until a queue forms, and
 // then stays. A sender with little to send measures less than the link can do, so only a late acknowledgement shrinks it.
 //
-// A transfer usually starts after a fault, while others to the same region start or end. So it trusts neither an empty link nor a
-// long round trip at first.
+// A transfer usually starts after a fault, while others to the same region start or end. So it does not trust a long round trip at
+// first, nor an empty link that it may share with them.
 import type { InstantMs } from "@kvorum/base";
 import {
   CONGESTION_MEMORY_MS,
@@ -80,12 +80,16 @@ export class TransferWindow {
     this.#retriedUpTo = this.#inFlight.at(-1)?.position ?? this.#retriedUpTo;
   }
 
-  /** The sender has nothing left. Unless the link was full of late, its next burst need not wait for the window to grow. */
-  drained(now: InstantMs): void {
+  /**
+   * The sender has nothing left. Unless the link was full of late, its next burst need not wait for the window to grow.
+   * @param mayShareLink whether other transfers may send the same burst over this link; called only while the transfer is new
+   */
+  drained(now: InstantMs, mayShareLink: () => boolean): void {
     this.#isDrained = true;
     this.#startedAtMs = Math.min(this.#startedAtMs, now);
-    if (now - this.#startedAtMs >= TRANSFER_BURST_DELAY_MS && now - this.#congestedAtMs > CONGESTION_MEMORY_MS) {
-      this.#sizeBytes = Math.max(this.#sizeBytes, TRANSFER_BURST_BYTES);
+    const mayGrow = this.#sizeBytes < TRANSFER_BURST_BYTES && now - this.#congestedAtMs > CONGESTION_MEMORY_MS;
+    if (mayGrow && (now - this.#startedAtMs >= TRANSFER_BURST_DELAY_MS || !mayShareLink())) {
+      this.#sizeBytes = TRANSFER_BURST_BYTES;
     }
   }
 
