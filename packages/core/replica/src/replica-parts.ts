@@ -268,6 +268,7 @@ function createReplicationParts(
     self: wiring.self,
     replayedIndex: log.lastIndex,
     readFloor,
+    ages,
     clock,
     applier,
     membership,

@@ -20,6 +20,7 @@ import type { AppliedCommands } from "../requests/command-queue.ts";
 import type { LeaderView, Router } from "../requests/router.ts";
 import type { LearnerRole } from "../roles/learner-role.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
+import type { AgeProofs } from "../staleness/age-proofs.ts";
 import type { Applier, VisibleEntry } from "./applier.ts";
 
 /**
@@ -65,6 +66,7 @@ export interface VisibleEntriesOptions {
   readonly clock: Clock;
   readonly applier: Applier;
   readonly readFloor: ReadFloor;
+  readonly ages: Pick<AgeProofs, "knownAsOfMs">;
   readonly membership: Membership;
   readonly commitTimes: CommitTimes;
   readonly alarm: { applied(statement: DigestStatement, now: InstantMs): void };
@@ -85,9 +87,12 @@ export class VisibleEntries {
   #completeAsOfMs: InstantMs;
   /** When the state last had every applicable entry, after applying some. */
   #caughtUpAtMs = Number.NEGATIVE_INFINITY;
+  /** When the replica started, or last emptied its state. */
+  #fillingSinceMs: InstantMs;
 
   constructor(options: VisibleEntriesOptions) {
     this.#options = options;
+    this.#fillingSinceMs = options.clock.now();
     this.#appliedIndex = options.applier.appliedIndex;
     this.#completeAsOfMs = this.#instantOf(options.applier.base.leaderTimeMs);
     options.readObserver?.completeAsOf(this.#completeAsOfMs);
@@ -118,6 +123,7 @@ export class VisibleEntries {
     this.#unreported = [];
     this.#options.router.stateReplaced(this.#options.applier.appliedIndex);
     if (applier.appliedIndex === 0) {
+      this.#fillingSinceMs = clock.now();
       this.#options.readFloor.stateEmptied();
     }
   }
@@ -196,10 +202,26 @@ export class VisibleEntries {
       readObserver?.completeAsOf(asOfMs);
     }
     if (this.#isFilling) {
-      const isCaughtUp = hasKnownCommits && !Number.isNaN(role.asOfMs(now));
-      this.#options.readFloor.advance({ appliedIndex: applier.appliedIndex, lastIndex: role.lastIndex, isCaughtUp });
+      this.#options.readFloor.advance({
+        appliedIndex: applier.appliedIndex,
+        lastIndex: role.lastIndex,
+        leaderCommitIndex: this.#findLeaderCommitIndex(role, now),
+      });
     }
     return isBehind;
+  }
+
+  /** The commit index for the read floor; null while the known one may be outdated. */
+  #findLeaderCommitIndex(role: VoterRole | LearnerRole, now: InstantMs): LogIndex | null {
+    const { applier, ages } = this.#options;
+    if (role.kind === "voter") {
+      // A new leader reports an old commit index until it has committed an entry of its own.
+      const { epoch, term } = applier.base;
+      return epoch === role.epoch && term === role.term ? role.leaderCommitIndex : null;
+    }
+    // The first source may be behind itself. So during a backlog, only a proof of age shows that its commit index is recent.
+    const hasReceivedAll = !Number.isNaN(role.asOfMs(now));
+    return hasReceivedAll || ages.knownAsOfMs(now) >= this.#fillingSinceMs ? role.commitIndex : null;
   }
 
   #entryVisible(entry: VisibleEntry, role: VoterRole | LearnerRole, now: InstantMs): void {

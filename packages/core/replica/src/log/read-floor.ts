@@ -1,7 +1,9 @@
 // Keeps a replica's reads from moving backwards after its state was rolled back or emptied.
 //
 // A replica shows only entries that are on its own disk. So a state that has applied the whole log has all that was ever shown here,
-// and may serve without any peer. That does not hold for a log that was lost too: such a replica must first catch up with the leader.
+// and may serve without any peer. That does not hold for a log that was lost too: such a replica must first apply the commit index that
+// a leader reports. Later reports never raise that index, since under steady writes a replica is always some entries behind.
+//
 // Until then a learner records a commit index past the end of its log, so that it still knows this after a restart. For the same reason
 // the state is marked as incomplete for as long as it serves no reads.
 import { createLogIndex, LOG_INDEX_MAX, type LogIndex } from "@kvorum/base";
@@ -17,8 +19,8 @@ export interface ApplyProgress {
   readonly appliedIndex: LogIndex;
   /** The end of the log. */
   readonly lastIndex: LogIndex;
-  /** The state has every commit that a leader has reported. */
-  readonly isCaughtUp: boolean;
+  /** A leader's commit index from after the loss of the state; null while none is known. */
+  readonly leaderCommitIndex: LogIndex | null;
 }
 
 export class ReadFloor {
@@ -51,10 +53,13 @@ export class ReadFloor {
     this.#moveTo(UNKNOWN);
   }
 
-  advance({ appliedIndex, lastIndex, isCaughtUp }: ApplyProgress): void {
-    // A new leader reports an old commit index until it has committed an entry of its own.
-    const hasOwnLog = appliedIndex > 0 && appliedIndex >= Math.min(this.#lastIndexAtStart, lastIndex);
-    if (appliedIndex >= this.#index || (isCaughtUp && hasOwnLog)) {
+  advance({ appliedIndex, lastIndex, leaderCommitIndex }: ApplyProgress): void {
+    if (leaderCommitIndex !== null && leaderCommitIndex > 0) {
+      // A report may have been delayed, so the entries that the log had at the start are needed in any case.
+      const neededIndex = Math.max(leaderCommitIndex, Math.min(this.#lastIndexAtStart, lastIndex));
+      this.#moveTo(createLogIndex(Math.min(this.#index, neededIndex)));
+    }
+    if (appliedIndex >= this.#index) {
       this.#moveTo(NONE);
     }
   }
@@ -62,7 +67,7 @@ export class ReadFloor {
   /** Why the state serves no reads; null if it does. */
   findObstacle(
     { appliedIndex }: Pick<ApplyProgress, "appliedIndex">,
-    { applicableIndex }: Pick<CommittedLog, "applicableIndex">,
+    { applicableIndex, kind }: Pick<CommittedLog, "applicableIndex"> & { readonly kind: "voter" | "learner" },
   ): string | null {
     if (this.isReached) {
       return null;
@@ -70,7 +75,7 @@ export class ReadFloor {
     if (this.#index <= applicableIndex) {
       return `this replica is rebuilding its state from its log, and serves reads again at entry ${this.#index}; it has applied ${appliedIndex}`;
     }
-    return this.#index <= this.#lastIndexAtStart
+    return kind === "voter" && this.#index <= this.#lastIndexAtStart
       ? "this voter has rebuilt its state after a power failure, and serves no reads until a leader confirms its last entries"
       : `this replica started without data, or had to discard it, and serves no reads until it has caught up with the leader; it has applied ${appliedIndex} entries`;
   }

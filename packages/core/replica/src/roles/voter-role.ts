@@ -168,6 +168,12 @@ export class VoterRole implements CommittedLog {
     return this.#raft.commitIndex;
   }
 
+  /** May be past the end of this log; null until a leader has reported one. */
+  get leaderCommitIndex(): LogIndex | null {
+    const { commitIndex, asOfMs } = this.#complete;
+    return this.isLeader || !Number.isNaN(asOfMs) ? createLogIndex(Math.max(commitIndex, this.commitIndex)) : null;
+  }
+
   get shippableIndex(): LogIndex {
     return this.#raft.commitIndex;
   }
