@@ -97,3 +97,6 @@ export const OBSERVED_COMMITS_MAX = 20_000;
 
 /** A node compares its settings with the log this long after its start, by when it has heard of the changes that it missed. */
 export const SETTINGS_CHECK_DELAY_MS = 2_000;
+
+/** How often a node checks that its data directory still exists, in ms. It may acknowledge writes for this long after a deletion. */
+export const DIRECTORY_CHECK_INTERVAL_MS = 1_000;

@@ -1,4 +1,4 @@
-import { createLogIndex, parseDatacenterId } from "@kvorum/base";
+import { createLogIndex } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { createReadiness } from "./readiness.ts";
 
@@ -7,7 +7,7 @@ const RESTARTED = {
   appliedIndex: createLogIndex(7),
   lagEntries: 0,
   catchUp: null,
-  diverged: null,
+  whyUnreadable: null,
   removal: null,
   isRecovering: false,
   freshnessAgeMs: null,
@@ -39,8 +39,8 @@ test("readiness: a replica that needed a snapshot is not ready until it knows th
   expect(steps.map(createReadiness())).toEqual([true, false, false, true, true]);
 });
 
-test.for([0, 7])("readiness: a node that has stopped serving at index %i is not ready", (index) => {
-  const current = { ...RESTARTED, freshnessAgeMs: 0 };
-  const diverged = { index: createLogIndex(index), own: "a", others: "b", datacenter: parseDatacenterId("peer") };
-  expect([current, { ...current, diverged }].map(createReadiness())).toEqual([true, false]);
+test.for(["follower", "learner"] as const)("readiness: a %s is not ready while it refuses reads", (role) => {
+  const current = { ...RESTARTED, role, freshnessAgeMs: 0 };
+  const refusing = { ...current, whyUnreadable: "it started without data" };
+  expect([refusing, current, refusing].map(createReadiness())).toEqual([false, true, false]);
 });

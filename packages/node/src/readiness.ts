@@ -4,7 +4,7 @@ import { CAUGHT_UP_LAG_ENTRIES_MAX } from "./limits.ts";
 
 type Progress = Pick<
   ReplicaStatus,
-  "role" | "appliedIndex" | "lagEntries" | "isRecovering" | "freshnessAgeMs" | "catchUp" | "diverged" | "removal"
+  "role" | "appliedIndex" | "lagEntries" | "isRecovering" | "freshnessAgeMs" | "catchUp" | "whyUnreadable" | "removal"
 >;
 
 export function isCatchingUp({ appliedIndex, lagEntries, catchUp }: Progress): boolean {
@@ -12,6 +12,8 @@ export function isCatchingUp({ appliedIndex, lagEntries, catchUp }: Progress): b
 }
 
 /**
+ * A replica that refuses reads is never ready.
+ *
  * A voter does not know its lag, so it must have caught up with its leader once. It then stays ready without a leader,
  * like a partitioned learner: both serve eventual reads. After a snapshot any replica must catch up once more.
  */
@@ -28,6 +30,6 @@ export function createReadiness(): (progress: Progress) => boolean {
     } else {
       hasCaughtUp ||= !isRecovering && (role === "learner" || freshnessAgeMs !== null);
     }
-    return progress.diverged === null && progress.removal === null && hasCaughtUp && !isCatchingUp(progress);
+    return progress.whyUnreadable === null && progress.removal === null && hasCaughtUp && !isCatchingUp(progress);
   };
 }

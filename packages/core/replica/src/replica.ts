@@ -22,12 +22,12 @@ import type { ClientContext, Gateway, Operation, Outcome } from "@kvorum/kv";
 import type { ApplyEntries } from "./apply/applier.ts";
 import { type CommitRecord, commitRecordsBetween } from "./apply/commit-records.ts";
 import type { Membership } from "./cluster/membership.ts";
-import { SHIP_HEARTBEAT_INTERVAL_MS } from "./limits.ts";
 import { checkBookmark } from "./log/lineage.ts";
 import { WakeTimer } from "./loop/wake-timer.ts";
+import { nextDeadlineMs } from "./next-deadline.ts";
 import type { ControlRequest, ControlResult } from "./operator/control.ts";
 import { type LogPage, readLogPage } from "./operator/log-page.ts";
-import { describeReplica, type ReplicaStatus, type StorageStatus } from "./operator/status.ts";
+import { describeReplica, findReadObstacle, type ReplicaStatus, type StorageStatus } from "./operator/status.ts";
 import type { BranchStore } from "./ports/branch-store.ts";
 import type { Clock } from "./ports/clock.ts";
 import type { MessagePart, PeerMessage } from "./ports/peer-transport.ts";
@@ -100,8 +100,12 @@ export class Replica implements Gateway {
    * @throws KvorumError not_leader, change_in_flight, epoch_refused, invalid_argument, resource_exhausted, deadline_exceeded
    */
   control(request: ControlRequest): Promise<ControlResult> {
-    if (this.#parts.alarm.divergence !== null) {
-      return Promise.reject(new KvorumError("replica_diverged", `${request.kind}: ${this.#parts.alarm.description}`));
+    const { alarm, gracefulShutdown } = this.#parts;
+    if (alarm.divergence !== null) {
+      return Promise.reject(new KvorumError("replica_diverged", `${request.kind}: ${alarm.description}`));
+    }
+    if (gracefulShutdown.isDirectoryLost) {
+      return Promise.reject(new KvorumError("shutting_down", `${request.kind}: ${gracefulShutdown.description}`));
     }
     const done = this.#parts.controls.submit(request, this.#clock.now());
     this.#requestTick();
@@ -205,6 +209,15 @@ export class Replica implements Gateway {
     return drained;
   }
 
+  /** Fails every operation from now on, transfers leadership and stops. The status and the stores stay readable. */
+  directoryLost(): void {
+    this.#parts.gracefulShutdown.directoryLost(this.#clock.now());
+    for (const request of this.#submitted.splice(0)) {
+      this.#parts.gracefulShutdown.refuse(request, this.#role.leader);
+    }
+    this.#requestTick();
+  }
+
   /** Stops permanently: no iteration runs after this. */
   stop(): void {
     this.#parts.gracefulShutdown.stop();
@@ -241,7 +254,7 @@ export class Replica implements Gateway {
       this.#parts.probe.returned(from, message.pingId);
     } else if (this.#parts.alarm.divergence !== null) {
       this.#parts.conflict.notify(from);
-    } else {
+    } else if (!this.#parts.gracefulShutdown.isStopped) {
       this.#inbox.push({ from, message });
       this.#requestIteration();
     }
@@ -439,8 +452,7 @@ export class Replica implements Gateway {
 
   #readContext(): ReadContext {
     const now = this.#clock.now();
-    const { alarm, readFloor, applier } = this.#parts;
-    const { position } = applier;
+    const { position } = this.#parts.applier;
     const provenAsOfMs = this.#parts.ages.appliedAsOfMs(now);
     return {
       now,
@@ -450,7 +462,7 @@ export class Replica implements Gateway {
       provenAgeMs: Number.isNaN(provenAsOfMs) ? null : now - provenAsOfMs,
       mayServe: this.#parts.epochs.mayServe(this.#role.isLeader, now),
       excludesLaterEpochs: () => this.#parts.epochs.excludesLaterEpochs,
-      whyUnreadable: alarm.divergence === null ? readFloor.findObstacle(applier, this.#role) : alarm.description,
+      whyUnreadable: findReadObstacle(this.#parts),
       checkBookmark: (bookmark) => {
         const place = checkBookmark(this.#parts.membership.lineage, bookmark, this.#role.lastIndex);
         return place.kind === "lost" ? { ok: false, message: place.message } : { ok: true };
@@ -461,27 +473,15 @@ export class Replica implements Gateway {
   #finishIteration(now: InstantMs): void {
     this.#parts.gracefulShutdown.endIfDrained();
     const roleWakeAtMs = this.#parts.participation.isTicking ? this.#role.wakeAtMs : NEVER;
-    this.#tickAtMs = Math.min(this.#tickAtMs, this.#role.isLeader ? NEVER : roleWakeAtMs, this.#nextDeadlineMs(now));
-    this.#timer.fireBy(createInstantMs(Math.max(now, Math.min(roleWakeAtMs, this.#tickAtMs))));
-  }
-
-  /** The earliest timeout of any component but the role. */
-  #nextDeadlineMs(now: InstantMs): number {
-    const { roles, router, epochs, gracefulShutdown, catchUp, adversary, shipping, work, controls } = this.#parts;
-    // A role change that holds the state schedules an iteration when it ends; an earlier wake-up would busy-loop.
-    const isStateAvailable = !roles.isChangeRunning;
-    // A learner has no leader work, even if some was pending when it was the leader.
-    const mayPropose = this.#role.kind === "voter" && !roles.isChangeRequested;
-    const needsPolling = controls.isBusy || roles.isChangeRequested;
-    return Math.min(
-      router.wakeAtMs(isStateAvailable) ?? NEVER,
-      epochs.wakeAtMs,
-      gracefulShutdown.wakeAtMs,
-      catchUp.wakeAtMs,
-      isStateAvailable ? Math.min(adversary.wakeAtMs, shipping.wakeAtMs, this.#parts.guard.wakeAtMs) : NEVER,
-      mayPropose ? work.wakeAtMs(now) : NEVER,
-      needsPolling ? addMs(now, SHIP_HEARTBEAT_INTERVAL_MS) : NEVER,
+    this.#tickAtMs = Math.min(
+      this.#tickAtMs,
+      this.#role.isLeader ? NEVER : roleWakeAtMs,
+      nextDeadlineMs(this.#parts, now),
     );
+    this.#timer.fireBy(createInstantMs(Math.max(now, Math.min(roleWakeAtMs, this.#tickAtMs))));
+    if (this.#parts.gracefulShutdown.mustStop) {
+      this.stop();
+    }
   }
 
   #leaderView(now: InstantMs): LeaderView {

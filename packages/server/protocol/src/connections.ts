@@ -156,6 +156,10 @@ export interface NodeStatus {
   readonly sentMessages: readonly SentMessages[];
   /** The node accepts no entries until space is freed. */
   readonly isDiskFull: boolean;
+  /** The node's data directory was deleted, moved or replaced, so it serves only backups. */
+  readonly isDirectoryLost?: boolean;
+  /** Why the node refuses reads from its state; null if it serves them, or runs a release that does not report this. */
+  readonly whyUnreadable?: string | null;
   /** Absent for simulated datacenters and older versions. */
   readonly runtime?: NodeRuntime;
 }

@@ -9,6 +9,8 @@ export function nodeStatusToMessage({ lease, catchUp, ...same }: NodeStatus): St
     conflicts: [],
     duplicateCallers: [],
     loggedLeaseMs: null,
+    isDirectoryLost: false,
+    whyUnreadable: null,
     ...same,
     lineage: same.lineage as StatusMessage["lineage"],
     regionLease: lease,

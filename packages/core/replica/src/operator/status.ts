@@ -21,6 +21,8 @@ import type { HistoryStatus } from "../history/history-gate.ts";
 import type { PeerConflict } from "../history/peer-reports.ts";
 import { APPLY_BATCH_BYTES_MAX, CATCH_UP_SHOWN_ENTRIES_MIN } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
+import type { ReadFloor } from "../log/read-floor.ts";
+import type { GracefulShutdown } from "../loop/graceful-shutdown.ts";
 import type { Lineage } from "../ports/peer-transport.ts";
 import type { StateUsage } from "../ports/state-store.ts";
 import type { ReplicaOptions } from "../replica-options.ts";
@@ -104,6 +106,10 @@ export interface ReplicaStatus {
   readonly rpoExposure: readonly RegionExposure[];
   /** The replica's disk is full: it writes nothing new and continues serving reads. Clears automatically once space is freed. */
   readonly isDiskFull: boolean;
+  /** The data directory was deleted, moved or replaced: the replica serves nothing, and keeps its state for a backup. */
+  readonly isDirectoryLost: boolean;
+  /** Why the replica refuses reads from its state; null if it serves them. */
+  readonly whyUnreadable: string | null;
   readonly openOperations: number;
   /** The maximum deliberate delay of eventual reads, in ms; null if the adversary is off. */
   readonly adversaryBoundMs: number | null;
@@ -124,14 +130,20 @@ export interface StorageStatus {
 export interface StatusSources {
   readonly membership: Membership;
   readonly roles: { readonly role: VoterRole | LearnerRole };
-  readonly applier: { readonly position: AppliedPosition; readonly stateDigest: string };
+  readonly applier: {
+    readonly position: AppliedPosition;
+    readonly appliedIndex: LogIndex;
+    readonly stateDigest: string;
+  };
+  readonly readFloor: Pick<ReadFloor, "findObstacle">;
+  readonly gracefulShutdown: Pick<GracefulShutdown, "isDirectoryLost" | "description">;
   readonly commitTimes: CommitTimes;
   readonly visible: { readonly completeAsOfMs: InstantMs | null };
   readonly rpo: RpoLedger;
   readonly announcements: Pick<Announcements, "later">;
   readonly guard: Pick<LeadershipGuard, "conflicts">;
   readonly catchUp: { readonly snapshotProgress: SnapshotProgress | null };
-  readonly alarm: { readonly divergence: Divergence | null };
+  readonly alarm: { readonly divergence: Divergence | null; readonly description: string };
   readonly epochs: { leaseStatus(now: InstantMs): ReplicaStatus["lease"] };
   readonly fullDisk: { readonly isFull: boolean };
   readonly router: { readonly openCount: number };
@@ -150,15 +162,17 @@ export function describeReplica(
   const applied = parts.applier.position;
   const { members = [], regionLeaseMs = null, ...configuration } = raft?.configuration ?? membership.configuration;
   const removal = ports.histories?.removal ?? null;
+  const { isDirectoryLost } = parts.gracefulShutdown;
+  const hasLeft = removal !== null || isDirectoryLost;
   // Such a replica may remain the leader of its own log, but clients and operators must not be sent to it.
-  const isStoppedLeader = (parts.alarm.divergence !== null || removal !== null) && role.isLeader;
+  const isStoppedLeader = (parts.alarm.divergence !== null || hasLeft) && role.isLeader;
   return {
     datacenter: placement.datacenter,
     region: membership.region,
     role: isStoppedLeader ? "follower" : (raft?.role ?? "learner"),
     term: role.term,
     epoch: role.epoch,
-    leader: isStoppedLeader || removal !== null ? null : role.leader,
+    leader: isStoppedLeader || hasLeft ? null : role.leader,
     lastIndex: role.lastIndex,
     commitIndex: role.commitIndex,
     appliedIndex: applied.index,
@@ -194,9 +208,19 @@ export function describeReplica(
     history: ports.histories?.status ?? null,
     lease: parts.epochs.leaseStatus(now),
     isDiskFull: parts.fullDisk.isFull,
+    isDirectoryLost,
+    whyUnreadable: findReadObstacle(parts),
     openOperations: parts.router.openCount,
     adversaryBoundMs: parts.adversary.boundMs,
   };
+}
+
+/** The one rule by which a replica refuses reads from its state, and reports that to readiness checks and to `doctor`. */
+export function findReadObstacle({ alarm, gracefulShutdown, readFloor, applier, roles }: StatusSources): string | null {
+  if (alarm.divergence !== null) {
+    return alarm.description;
+  }
+  return gracefulShutdown.isDirectoryLost ? gracefulShutdown.description : readFloor.findObstacle(applier, roles.role);
 }
 
 /** A leader also stops serving at any message of a later epoch, whether or not its sender is at a member's address. */
@@ -237,8 +261,14 @@ function bytesToApply(role: VoterRole | LearnerRole, appliedIndex: LogIndex): nu
  * The readiness that a node reports to a client's ping. A replica with state serves eventual reads even without a
  * leader.
  */
-export function isReadyForClients({ leader, appliedIndex, diverged, removal }: ReplicaStatus): boolean {
-  return diverged === null && removal === null && (leader !== null || appliedIndex > 0);
+export function isReadyForClients({
+  leader,
+  appliedIndex,
+  diverged,
+  removal,
+  isDirectoryLost,
+}: ReplicaStatus): boolean {
+  return diverged === null && removal === null && !isDirectoryLost && (leader !== null || appliedIndex > 0);
 }
 
 /** The history that a client should stay with; empty if this node has stopped, or may still give up an empty provisional cluster. */

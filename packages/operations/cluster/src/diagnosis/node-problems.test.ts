@@ -45,3 +45,24 @@ test("nodeProblems: recovery says what it means, and an old epoch names the epoc
     "dc-a: still in epoch 0",
   ]);
 });
+
+test("nodeProblems: a replica that refuses reads is reported, however small its lag", () => {
+  expect(nodeProblems([nodeStatus({ whyUnreadable: "it is empty" })], "")).toMatchObject([
+    { verdict: "bad", what: "refuses reads: it is empty" },
+  ]);
+});
+
+test("nodeProblems: a node without its directory may be stopped only while a healthy majority has the data", () => {
+  const voters = ["a", "b", "c"].map((name) => parseDatacenterId(name));
+  const remedyFor = (...nodes: readonly Partial<NodeStatus>[]): string | undefined => {
+    const configuration = { voters, outgoing: [], learners: [] };
+    return nodeProblems(
+      voters.map((datacenter, i) => nodeStatus({ datacenter, configuration, ...nodes[i] })),
+      "",
+    )[0]?.remedy;
+  };
+  const lost = { isDirectoryLost: true };
+  expect(remedyFor(lost, { role: "leader" })).toMatch(/^b leads with a healthy copy, so stop a/);
+  expect(remedyFor(lost, lost, { role: "leader" })).toMatch(/^keep a, b running/);
+  expect(remedyFor(lost, { ...lost, appliedIndex: 11 }, lost)).toMatch(/entry 11.* --datacenter b.*kvorum restore/);
+});

@@ -3,7 +3,7 @@ import { membersOf } from "@kvorum/raft";
 import { describeRemoval, findLeader } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
 import { groupByHistory, isStoppedByHistory } from "../operator/histories.ts";
-import { replaceDiskAdvice } from "./replace-disk.ts";
+import { lostDirectoryAdvice, replaceDiskAdvice } from "./replace-disk.ts";
 
 export interface Problem {
   readonly verdict: "warning" | "bad";
@@ -26,11 +26,17 @@ export function nodeProblems(nodes: readonly ClusterNodeStatus[], clusterFlag: s
   // The epochs of different histories cannot be compared.
   const epoch = groupByHistory(nodes).length > 1 ? 0 : Math.max(...nodes.map((node) => node.epoch));
   const inLostEpoch = leader === undefined || epoch <= leader.epoch ? [] : findInLostEpoch(nodes, leader);
+  const wait = leader === undefined ? "it needs a leader; follow the other findings first" : WAIT;
   const problems: NodeProblem[] = [];
   for (const node of nodes) {
     const { datacenter: where, removal, diverged, catchUp, runtime, adversaryBoundMs } = node;
     const add = (verdict: Problem["verdict"], check: NodeProblem["check"], what: string, remedy: string): void =>
       void problems.push({ verdict, check, where, what, remedy });
+    if (node.isDirectoryLost) {
+      const what = "its data directory was deleted, moved or replaced; it has stopped serving";
+      add("bad", "disks", what, lostDirectoryAdvice(nodes, clusterFlag));
+      continue;
+    }
     if (removal !== null) {
       const remedy = `stop it and keep its data, or restart it with the whole topology and run: kvorum datacenter add NAME${clusterFlag}`;
       add("warning", "members", describeRemoval(removal), remedy);
@@ -62,12 +68,9 @@ export function nodeProblems(nodes: readonly ClusterNodeStatus[], clusterFlag: s
         `kvorum datacenter add ${node.datacenter}${clusterFlag}, or stop it and remove it from the cluster file`,
       );
     } else if (node.isRecovering) {
-      add(
-        "bad",
-        "lag",
-        "may have lost data, and does not vote while it is catching up",
-        leader === undefined ? "it needs a leader; follow the other findings first" : WAIT,
-      );
+      add("bad", "lag", "may have lost data, and does not vote while it is catching up", wait);
+    } else if (node.whyUnreadable && catchUp === null) {
+      add("bad", "lag", `refuses reads: ${node.whyUnreadable}`, wait);
     }
     if (catchUp !== null && diverged === null) {
       add("bad", "lag", `catching up: ${formatCatchUp(catchUp)}`, WAIT);

@@ -31,12 +31,15 @@ interface TakeoverOptions {
   readonly reaches?: (from: DatacenterId, to: DatacenterId) => boolean;
 }
 
-/** Null if no node that responds has data. */
+/** Null if no node that responds has data, or while the data of a voter without its directory can still be saved. */
 export function planTakeover(
   nodes: readonly ClusterNodeStatus[],
   context: CommandContext,
   options: TakeoverOptions,
 ): Takeover | null {
+  if (nodes.some(({ isDirectoryLost, role }) => isDirectoryLost && role !== "learner")) {
+    return null;
+  }
   const newest = findNewest(nodes.filter(({ removal, lastIndex }) => removal === null && lastIndex > 0));
   const names = (newest === undefined ? nodes : [newest]).flatMap(({ configuration }) => membersOf(configuration));
   const silent = [...new Set(names)].filter((name) => !nodes.some(({ datacenter }) => datacenter === name));
@@ -65,7 +68,8 @@ function planFailover(
   const responding = nodes.map(({ datacenter }) => datacenter);
   // An empty node promises nothing until others, in a majority of the regions, have told it what it may have forgotten.
   const promising = nodes.filter(
-    ({ datacenter, diverged, removal, lastIndex }) =>
+    ({ datacenter, diverged, removal, isDirectoryLost, lastIndex }) =>
+      !isDirectoryLost &&
       diverged === null &&
       removal === null &&
       members.some((member) => member.datacenter === datacenter) &&

@@ -102,6 +102,10 @@ export interface NodeStatus {
   readonly loggedLeaseMs: number | null;
   /** the peers under whose names a second process has called in the last 30 s */
   readonly duplicateCallers: readonly string[];
+  /** why it refuses reads from its state; absent: it serves them */
+  readonly whyUnreadable: string | null;
+  /** its data directory was deleted, moved or replaced, so it serves only backups */
+  readonly isDirectoryLost: boolean;
 }
 
 /** Why a peer's report keeps the node from leading, or from exchanging data with that peer. */

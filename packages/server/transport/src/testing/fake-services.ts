@@ -75,6 +75,8 @@ export const FAKE_STATUS: NodeStatus = {
   catchUp: { kind: "snapshot", rows: 43, rowsTotal: 100 },
   isRecovering: true,
   isDiskFull: true,
+  isDirectoryLost: true,
+  whyUnreadable: "it is empty",
   runtime: {
     cluster: "test",
     monotonicAtMs: 99.5,
