@@ -1,6 +1,6 @@
 // How soon a replica is back at full service after a start, a change of leader or the loss of its data.
 import { mustExist } from "@kvorum/base";
-import { votersOf } from "@kvorum/wan";
+import { topologyFrom, votersOf } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { getOperation, ReplicaCluster, setOperation } from "../support/replica-cluster.ts";
 
@@ -47,6 +47,44 @@ test.for(["a start", "a change of leader", "a change of leader while a relay is 
     expect(firstMs).toBeLessThan(1.5 * (await measureBurstMs(cluster)));
   },
 );
+
+test("learners that reconnect together do not each get a whole burst over their thin link", async () => {
+  let sentBytes = 0;
+  const cluster = new ReplicaCluster({
+    seed: 1,
+    topology: topologyFrom({
+      name: "two",
+      primaryRegion: "us-east4",
+      regions: [
+        { region: "us-east4", datacenters: ["us"] },
+        { region: FAR_REGION, datacenters: ["a", "b", "c"] },
+      ],
+    }),
+    onSent: (from, message) => {
+      if (from === "us" && message.kind === "ship_entries") {
+        sentBytes += message.entries.reduce((sum, { frame }) => sum + frame.length, 0);
+      }
+    },
+  });
+  await cluster.outcomeOf(await cluster.untilLeader(), setOperation("k", "first"));
+  await cluster.untilCaughtUp();
+  cluster.sim.network.change({
+    changes: [
+      { from: FAR_REGION, to: "us-east4", bothWays: true, bandwidthBytesPerSecond: 100_000 },
+      ...["b", "c"].map((to) => ({ from: "a", to, bothWays: true, partitioned: true })),
+    ],
+  });
+  await cluster.clock.runUntil(() => cluster.statusOf("b").shipSource === "us", {
+    withinMs: 10_000,
+    what: "a pull over the WAN",
+  });
+  await cluster.clock.advance(500);
+  for (let i = 0; i < 20; i++) {
+    await cluster.outcomeOf("us", setOperation("k", "x".repeat(50_000)));
+  }
+  expect(sentBytes).toBeGreaterThan(1_000_000);
+  expect(sentBytes).toBeLessThan(1_300_000);
+});
 
 test("a wiped learner serves reads from where it was, although its link never lets it catch up", async () => {
   const { cluster, leader } = await start();

@@ -46,7 +46,7 @@ export function lostDirectoryAdvice(nodes: readonly ClusterNodeStatus[], cluster
   }
   const otherwise = lost.every(({ role }) => role === "learner")
     ? restart
-    : "start any node that is down, and run doctor again; if there is still no leader, restore that backup (kvorum restore --help), stop all nodes, and start each on its restored directory";
+    : "start any node that is down, and run doctor again; if there is still no leader, run kvorum restore last-copy.backup --data restored (for a cluster on hosts, with its --cluster), stop all nodes, and start each on its restored directory";
   return [
     `keep ${listed} running, because deleted files last only as long as the process`,
     `save the data up to entry ${newest.appliedIndex}: kvorum backup last-copy.backup --datacenter ${newest.datacenter}${clusterFlag}`,
