@@ -20,7 +20,6 @@ import type { AppliedCommands } from "../requests/command-queue.ts";
 import type { LeaderView, Router } from "../requests/router.ts";
 import type { LearnerRole } from "../roles/learner-role.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
-import type { AgeProofs } from "../staleness/age-proofs.ts";
 import type { Applier, VisibleEntry } from "./applier.ts";
 
 /**
@@ -66,7 +65,7 @@ export interface VisibleEntriesOptions {
   readonly clock: Clock;
   readonly applier: Applier;
   readonly readFloor: ReadFloor;
-  readonly ages: Pick<AgeProofs, "knownAsOfMs">;
+  readonly ages: { knownAsOfMs(now: InstantMs): InstantMs };
   readonly membership: Membership;
   readonly commitTimes: CommitTimes;
   readonly alarm: { applied(statement: DigestStatement, now: InstantMs): void };

@@ -22,7 +22,6 @@ import type { PeerConflict } from "../history/peer-reports.ts";
 import { APPLY_BATCH_BYTES_MAX, CATCH_UP_SHOWN_ENTRIES_MIN } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import type { ReadFloor } from "../log/read-floor.ts";
-import type { GracefulShutdown } from "../loop/graceful-shutdown.ts";
 import type { Lineage } from "../ports/peer-transport.ts";
 import type { StateUsage } from "../ports/state-store.ts";
 import type { ReplicaOptions } from "../replica-options.ts";
@@ -136,7 +135,7 @@ export interface StatusSources {
     readonly stateDigest: string;
   };
   readonly readFloor: Pick<ReadFloor, "findObstacle">;
-  readonly gracefulShutdown: Pick<GracefulShutdown, "isDirectoryLost" | "description">;
+  readonly gracefulShutdown: { readonly isDirectoryLost: boolean; readonly description: string };
   readonly commitTimes: CommitTimes;
   readonly visible: { readonly completeAsOfMs: InstantMs | null };
   readonly rpo: RpoLedger;
