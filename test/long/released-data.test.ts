@@ -61,6 +61,7 @@ const CONTENTS: Readonly<Record<string, Contents>> = {
   "17739d4": LATER_CONTENTS,
   "3c95083": LATER_CONTENTS,
   "735264e": LATER_CONTENTS,
+  "51b9769": LATER_CONTENTS,
 };
 
 /** In an embedded store, the expiring record and the delayed message fall due between these moments. */
