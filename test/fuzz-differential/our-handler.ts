@@ -40,7 +40,7 @@ export async function openOurStore(): Promise<OurStore> {
   const replica = await openLocalReplica({
     stores,
     settings: MEMORY_SETTINGS,
-    clock: createLocalClock(),
+    clock: createLocalClock(() => Date.now()),
     onFatal: (error) => {
       throw error;
     },

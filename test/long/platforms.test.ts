@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { openLmdbStores } from "@kvorum/storage";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { STORE_IDENTITY } from "../../packages/client/embedded/src/store/local-store.ts";
+import { STORE_IDENTITY } from "../../packages/client/embedded/src/store/folder-files.ts";
 import { isAlive, type UpDocument, Workplace } from "../support/kvorum.ts";
 
 const PRELOAD = join(import.meta.dirname, "..", "support", "without-proc.cjs");

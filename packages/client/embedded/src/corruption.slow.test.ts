@@ -1,4 +1,3 @@
-import { execFileSync } from "node:child_process";
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,10 +10,9 @@ test("damaged key: an atomic check does not take its record for absent", async (
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
   onTestFinished(() => warn.mockRestore());
   const key = ["the account"];
-  // In a process of its own, since a store closes its files in the background.
-  const program = `const kv = await (await import("${new URL("open-kv.ts", import.meta.url)}")).openKv(process.argv[1]);
-    await kv.set(["the account"], 1000); kv.close();`;
-  execFileSync(process.execPath, ["--input-type=module", "-e", program, directory]);
+  const first = await openKv(directory);
+  await first.set(key, 1000);
+  first.close();
   const [path = ""] = globSync(join(directory, "state*/data.mdb"));
   writeFileSync(path, readFileSync(path, "latin1").replaceAll("the account", "the bccount"), "latin1");
 

@@ -1,10 +1,10 @@
 // What programs written for Deno's own store rely on.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createDenoKv } from "@kvorum/hook";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
-import { createCluster, openDenoPath, openKv } from "./index.ts";
+import { createCluster, openDenoPath, openKv, storeFolderOf } from "./index.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "kvorum-drop-in-"));
 afterAll(() => rmSync(directory, { recursive: true, maxRetries: 5 }));
@@ -52,6 +52,30 @@ test("hook: a write that is in flight at close() is applied", async () => {
   using reopened = createDenoKv(await openDenoPath(path));
   expect(await reopened.get(["a"])).toStrictEqual({ key: ["a"], value: 1, versionstamp });
 });
+
+test.for(["open", "closed"])(
+  "openDenoPath: a file copied while %s and put back after a write is refused",
+  async (state) => {
+    const path = join(directory, `put-back-${state}.db`);
+    const first = await openDenoPath(path);
+    await first.set(["a"], 1);
+    if (state === "closed") {
+      first.close();
+    }
+    copyFileSync(path, `${path}.saved`);
+    // By its directory, as `kvorum import` opens it.
+    const folder = storeFolderOf(path);
+    const second = state === "closed" ? await openKv(folder) : first;
+    await second.set(["a"], 2);
+    second.close();
+    copyFileSync(`${path}.saved`, path);
+    await expect(openDenoPath(path)).rejects.toThrow("delete the file and rename the directory");
+    rmSync(path);
+    renameSync(folder, path);
+    using kv = await openDenoPath(path);
+    expect((await kv.get(["a"])).value).toBe(2);
+  },
+);
 
 test("openDenoPath: an existing SQLite file is refused and left unchanged", async () => {
   const path = join(directory, "kv.sqlite3");

@@ -8,7 +8,7 @@ import { join, relative } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { Worker } from "node:worker_threads";
-import { KvU64 } from "@kvorum/sdk";
+import { KvU64, openKvWith } from "@kvorum/sdk";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { openKv } from "./open-kv.ts";
 
@@ -73,15 +73,15 @@ test("openKv: writes are visible immediately after close and reopen", async () =
 test.each([
   { deleted: ".", warnings: 0 },
   { deleted: "state-0/data.mdb", warnings: 1 },
-])("openKv: deleting $deleted right after close gives $warnings warnings", async ({ deleted, warnings }) => {
+])("openKv: deleting $deleted right before close gives $warnings warnings", async ({ deleted, warnings }) => {
   const emitWarning = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
   onTestFinished(() => emitWarning.mockRestore());
   const path = await temporaryDirectory();
   const kv = await openKv(path);
   await kv.set(["a"], 1);
-  kv.close();
+  await kv.get(["a"]);
   rmSync(join(path, deleted), { recursive: true });
-  // Opening waits until the store has closed.
+  kv.close();
   using again = await openKv(path);
   expect((await again.get(["a"])).value).toBe(deleted === "." ? null : 1);
   expect(emitWarning).toHaveBeenCalledTimes(warnings);
@@ -305,18 +305,15 @@ test("openKv: all paths to a directory open the same store", async () => {
   }
 });
 
-test("openKv: another copy of the library in this process cannot open or damage the directory", async () => {
+test("openKv: a second load of the library in this thread shares the store", async () => {
   const path = await temporaryDirectory();
   const copy = "./store/local-store.ts?copy";
   const { openFolderStore }: typeof import("./store/local-store.ts") = await import(copy);
   const kv = await openKv(path);
   await kv.set(["a"], 1);
-  await expect(openFolderStore(path)).rejects.toMatchObject({
-    code: "data_locked",
-    message: expect.stringContaining("another copy of this library"),
-  });
-  expect((await kv.get(["a"])).value).toBe(1);
+  using other = await openKvWith(() => openFolderStore(path), path, {});
   kv.close();
+  expect((await other.get(["a"])).value).toBe(1);
 });
 
 test("openKv: invalid options are rejected before opening, for every target", async () => {

@@ -107,7 +107,7 @@ test("a full disk: a flush that fails for lack of space is never retried", async
   await using directory = await createTemporaryDirectory();
   const flush = vi.fn(async () => undefined);
   const capacity = new DirectoryCapacity(volumeOf(directory.path));
-  const log = await openLog(directory.path, async () => undefined, flush, capacity);
+  const log = await openLog(directory.path, async () => undefined, flush, { capacity });
   onTestFinished(capacity.attend(() => undefined));
   flush.mockClear().mockRejectedValueOnce(Object.assign(new Error("full"), { code: "ENOSPC", syscall: "fdatasync" }));
   const append = { hardState: undefined, entries: createTestEntries(1, 1, 1) };

@@ -10,9 +10,11 @@ export {
 } from "./directory/protection-exemption.ts";
 export { lockForSetup } from "./directory/setup-lock.ts";
 export { RESTORING_DIRECTORY, refuseUnfinishedRestore } from "./directory/unfinished-restore.ts";
+export { diskErrorFrom } from "./disk/disk-error.ts";
 export { FLUSH_DELAY_MS_MAX, MEMORY_MARGIN_BYTES, QUICK_FLUSH_MS_MAX } from "./limits.ts";
 export type { StateOrigin } from "./lmdb/state-directories.ts";
 export { checkFlushDelay, FlushDelay } from "./log-file/flush-delay.ts";
+export { mainProcess } from "./main-process.ts";
 export { createMemoryDisk, type DiskImage, type MemoryDisk, type MemoryDiskOptions } from "./memory/disk.ts";
 export { type DiskContents, openFileLogStores, readFileLogStores, rotFileLog } from "./memory/file-log.ts";
 export { openMemoryStores } from "./memory/open-stores.ts";

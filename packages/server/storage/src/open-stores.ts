@@ -2,7 +2,6 @@
 
 import { fdatasyncSync } from "node:fs";
 import { KvorumError } from "@kvorum/base";
-import type { LogStore } from "@kvorum/replica";
 import { syncDirectory } from "@kvorum/runtime/platform";
 import { type DataDirectory, openDataDirectory } from "./directory/data-directory.ts";
 import type { DataIdentity } from "./directory/data-identity.ts";
@@ -15,6 +14,7 @@ import type { StateOrigin } from "./lmdb/state-directories.ts";
 import { LmdbStateStore } from "./lmdb/state-store.ts";
 import { createQuickFlush, type Flush } from "./log-file/flush.ts";
 import { FlushDelay } from "./log-file/flush-delay.ts";
+import type { FileLogStore } from "./log-file/log-store.ts";
 import { openLog } from "./log-file/open-log.ts";
 import type { Stores } from "./stores.ts";
 
@@ -34,8 +34,13 @@ export interface LmdbStores extends Stores {
    * was rolled back to its checkpoint or emptied, and the rest must be replayed from the log.
    */
   readonly stateOrigin: StateOrigin;
-  /** Records a clean shutdown from an `exit` listener, which cannot wait for `close`. Never throws. */
-  closeAtExit(): void;
+  /** False once the stores are closed, or their directory was deleted, moved or replaced. */
+  isHeld(): boolean;
+  /**
+   * Like `close`, but the directory is flushed and released when the call returns. Work in flight is abandoned.
+   * Precondition: the replica has no peers, and so saves no branch or history and receives no state.
+   */
+  closeNow(): void;
 }
 
 /**
@@ -57,7 +62,10 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
     };
     const capacity = new DirectoryCapacity(volumeOf(options.directory));
     const log = opened.adopt(
-      await openLog(directory.logDirectory, directory.refuseEarlierReleases, flush, capacity),
+      await openLog(directory.logDirectory, directory.refuseEarlierReleases, flush, {
+        capacity,
+        assertHeld: directory.assertHeld,
+      }),
       (store) => store.close(),
     );
     // Before the state gets a file (data-directory.ts).
@@ -70,13 +78,13 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
     return joinStores(directory, { log, state, branches, history }, onClosing);
   } catch (error) {
     await opened.disposeAsync();
-    await directory.releaseUnchanged();
+    directory.releaseUnchanged();
     throw diskErrorFrom(error, { attempt: "open the stores", directory: options.directory });
   }
 }
 
 interface OpenStores {
-  readonly log: LogStore;
+  readonly log: FileLogStore;
   readonly state: LmdbStateStore;
   readonly branches: LmdbBranchStore;
   readonly history: HistoryFile;
@@ -90,15 +98,22 @@ function joinStores(directory: DataDirectory, stores: OpenStores, onClosing: () 
     closing ??= closeAll(directory, stores);
     return closing;
   };
-  const closeAtExit = (): void => {
-    try {
-      stores.state.flushSync();
-      directory.markClean();
-    } catch {
-      // The next start then recovers as after a kill.
+  const closeNow = (): void => {
+    if (closing === undefined) {
+      onClosing();
+      closing = stores.branches.close();
+      stores.log.closeNow();
+      try {
+        stores.state.closeNow();
+      } catch (error) {
+        directory.distrust();
+        throw error;
+      }
+      directory.release();
     }
   };
-  return { ...stores, stateOrigin: directory.state.origin, closeAtExit, close, [Symbol.asyncDispose]: close };
+  const { isHeld, state } = directory;
+  return { ...stores, stateOrigin: state.origin, isHeld, closeNow, close, [Symbol.asyncDispose]: close };
 }
 
 /** The directory counts as cleanly closed only once the state is flushed. */
@@ -110,10 +125,10 @@ async function closeAll(directory: DataDirectory, { log, state, branches, histor
     history.close(),
   ]);
   if (stateClosed.status === "rejected") {
-    await directory.distrust();
+    directory.distrust();
     throw KvorumError.from(stateClosed.reason);
   }
-  await directory.release();
+  directory.release();
   const failed = others.find((closed) => closed.status === "rejected");
   if (failed !== undefined) {
     throw KvorumError.from(failed.reason);

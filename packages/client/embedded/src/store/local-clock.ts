@@ -11,13 +11,12 @@ import { MICROTASK_RUN_MS_MAX } from "../limits.ts";
  * A loop of awaited reads would run entirely in microtasks and starve the program's timers and sockets, so a step
  * yields to the event loop every MICROTASK_RUN_MS_MAX.
  */
-export function createLocalClock(): Clock {
+export function createLocalClock(wallNowMs: () => number): Clock {
   const wall = createWallClock({ keepsAlive: false, now: () => createInstantMs(realTime.nowMs()) });
   let loopedAtMs = Number.NEGATIVE_INFINITY;
   return {
     ...wall,
-    // The global Date, so that a test can fake it to make keys expire.
-    wallNow: () => createWallMs(Date.now()),
+    wallNow: () => createWallMs(wallNowMs()),
     callSoon(callback: () => void): void {
       if (wall.now() - loopedAtMs < MICROTASK_RUN_MS_MAX) {
         void Promise.resolve().then(callback); // Jest fakes queueMicrotask

@@ -1,48 +1,29 @@
-// The lifecycle of an in-process store, from files to submitter: opened completely or not at all, and closed in
-// dependency order.
-import { createPrng, KvorumError } from "@kvorum/base";
+// Opens in-process stores, and keeps track of those on disk, which all callers in a thread share.
+import { createPrng } from "@kvorum/base";
 import type { Submitter } from "@kvorum/sdk";
-import {
-  createMemoryDisk,
-  type DataIdentity,
-  hasIdentity,
-  type LmdbStores,
-  openLmdbStores,
-  openMemoryStores,
-  refuseClusterDirectory,
-  refuseUnfinishedRestore,
-  type Stores,
-} from "@kvorum/storage";
+import { createMemoryDisk, mainProcess, openMemoryStores } from "@kvorum/storage";
 import { DIRECTORY_SETTINGS, MEMORY_SETTINGS } from "../limits.ts";
-import { LOCAL_DATACENTER } from "./local-replica.ts";
-import { SharedReplica, untilRecovered } from "./shared-replica.ts";
+import { FolderFiles } from "./folder-files.ts";
+import { SharedReplica, type StoreFiles, untilRecovered } from "./shared-replica.ts";
 import { provideStoreFolder } from "./store-path.ts";
 
-/** Marks a directory as embedded, so that it is never used as a cluster's datacenter, or vice versa. */
-export const STORE_IDENTITY: DataIdentity = { cluster: "embedded", datacenter: LOCAL_DATACENTER };
+type Folder =
+  | { readonly kind: "opening"; readonly opened: Promise<void> }
+  | { readonly kind: "open"; readonly replica: SharedReplica };
 
-/** Directories that are open or opening in this process, by real path. Opening one again shares its replica. */
-const open = new Map<string, Promise<SharedReplica>>();
-
-/**
- * Directories being closed. Closing needs a flush that close() does not await, so a reopen waits for it. The directory
- * lock is per process, so this map is too.
- */
-const closing = new Map<string, Promise<void>>();
-
-/** The stores that are still open, by the real path of their directory. */
-const unclosed = new Map<string, LmdbStores>();
+/** By real path. */
+type Folders = Map<string, Folder>;
 
 /** Opens a private in-memory store, which is discarded on close. */
 export async function openMemoryStore(): Promise<Submitter> {
-  const openStores = async (): Promise<Stores> => openMemoryStores(createMemoryDisk({ random: createPrng(0) }));
-  const replica = await SharedReplica.open({ openStores, settings: MEMORY_SETTINGS, onEnd: () => undefined });
-  return await joinWhenRecovered(replica);
+  const stores = openMemoryStores(createMemoryDisk({ random: createPrng(0) }));
+  const files: StoreFiles = { open: async () => stores, close: () => void stores.close() };
+  return await joinWhenRecovered(await SharedReplica.open({ files, settings: MEMORY_SETTINGS }));
 }
 
 /**
- * Opens a store in a directory, creating it if missing. All callers in this process share it.
- * @throws KvorumError data_locked — it is open in another process
+ * Opens a store in a directory, creating it if missing. All callers in this thread share it.
+ * @throws KvorumError data_locked — it is open in another process or thread
  * @throws KvorumError data_mismatch — the directory holds a cluster, a datacenter, an unfinished restore, or other data
  * @throws KvorumError data_corrupt, disk_full, disk_failed
  */
@@ -54,100 +35,73 @@ export async function openFolderStore(directory: string): Promise<Submitter> {
 export async function openFolderReplica(
   directory: string,
 ): Promise<{ readonly submitter: Submitter; readonly replica: SharedReplica }> {
+  const folders = provideFolders();
+  // All of them, because a store that was renamed is listed under its former path.
+  for (const replica of replicasOf(folders)) {
+    replica.endIfLost();
+  }
   const path = provideStoreFolder(directory);
   for (;;) {
-    const opening = open.get(path) ?? openDirectory(path);
-    const replica = await opening;
-    if (open.get(path) === opening) {
-      return { submitter: await joinWhenRecovered(replica), replica };
+    const folder = folders.get(path) ?? beginOpening(folders, path);
+    if (folder.kind === "open") {
+      return { submitter: await joinWhenRecovered(folder.replica), replica: folder.replica };
     }
-    // Its last user has just closed it.
+    await folder.opened;
   }
 }
 
-function openDirectory(path: string): Promise<SharedReplica> {
-  const opening = openReplicaIn(path);
-  open.set(path, opening);
-  opening.catch(() => open.delete(path));
-  return opening;
+function beginOpening(folders: Folders, path: string): Folder {
+  const onEnd = (): void => void folders.delete(path);
+  const opened = SharedReplica.open({ files: new FolderFiles(path), settings: DIRECTORY_SETTINGS, onEnd }).then(
+    (replica) => void folders.set(path, { kind: "open", replica }),
+    (error: unknown) => {
+      onEnd();
+      throw error;
+    },
+  );
+  const folder: Folder = { kind: "opening", opened };
+  folders.set(path, folder);
+  return folder;
 }
 
-async function openReplicaIn(path: string): Promise<SharedReplica> {
-  await closing.get(path);
-  const openStores = async (): Promise<Stores> => {
-    unclosed.delete(path);
-    const stores = await openStoresIn(path);
-    unclosed.set(path, stores);
-    return stores;
-  };
-  const onEnd = (storesClosed: Promise<void>): void => {
-    unclosed.delete(path);
-    open.delete(path);
-    // Every acknowledged commit is in the log, and unflushed state is rebuilt from it, so callers need not wait.
-    const closed = storesClosed
-      .catch((error: unknown) => {
-        // Tests often delete the store right after close(). The final flush then fails, but no data is left to warn about.
-        if (hasIdentity(path)) {
-          process.emitWarning(KvorumError.from(error));
-        }
-      })
-      .finally(() => closing.delete(path));
-    closing.set(path, closed);
-  };
-  const replica = await SharedReplica.open({ openStores, settings: DIRECTORY_SETTINGS, onEnd });
-  if (!process.listeners("exit").includes(closeAllAtExit)) {
-    process.on("exit", closeAllAtExit);
+/**
+ * A test runner loads this module again for each test file, so the list is kept outside it. Its key names the module's file, because
+ * another installation may be another release. In a CommonJS bundle import.meta is empty.
+ */
+function provideFolders(): Folders {
+  const key = Symbol.for(`kvorum.folders ${(import.meta.url ?? __filename).split("?")[0]}`);
+  const thread = mainProcess();
+  if (!Reflect.has(thread, key)) {
+    const folders: Folders = new Map();
+    // A function, because Jest makes a deep copy of the data in `process` for each test file.
+    Reflect.defineProperty(thread, key, { value: () => folders });
+    // As with Deno KV, a program need not call close().
+    const endAll = (): void => {
+      for (const replica of replicasOf(folders)) {
+        replica.end();
+      }
+    };
+    thread.on("exit", endAll);
+    if ("deno" in thread.versions) {
+      // `deno test` and `deno run --watch` emit only this event.
+      (globalThis as unknown as EventTarget).addEventListener("unload", endAll);
+    }
   }
-  return replica;
+  return Reflect.get(thread, key)();
 }
 
-/** As with Deno KV, a program need not call close(). Without this, the next start after a reboot would replay the log. */
-function closeAllAtExit(): void {
-  for (const stores of unclosed.values()) {
-    stores.closeAtExit();
-  }
+function replicasOf(folders: Folders): readonly SharedReplica[] {
+  return [...folders.values()].flatMap((folder) => (folder.kind === "open" ? [folder.replica] : []));
 }
 
 async function joinWhenRecovered(replica: SharedReplica): Promise<Submitter> {
-  const submitter = replica.join();
+  // The global Date, so that a test can fake it to make keys expire.
+  const submitter = replica.join(() => Date.now());
   try {
     await untilRecovered(replica, (operation) => submitter.submit(operation));
     return submitter;
   } catch (error) {
     submitter.close();
     throw error;
-  }
-}
-
-function holderFrom({ pid }: KvorumError["details"]): string {
-  if (pid === undefined) {
-    return "a process of another container";
-  }
-  return pid === process.pid ? "this process, from another thread or another copy of this library" : `process ${pid}`;
-}
-
-async function openStoresIn(directory: string): Promise<LmdbStores> {
-  refuseUnfinishedRestore(directory);
-  // A store that an earlier release created in a cluster's directory must still open.
-  if (!hasIdentity(directory)) {
-    refuseClusterDirectory(directory);
-  }
-  try {
-    return await openLmdbStores({
-      isAlone: true,
-      directory,
-      identity: STORE_IDENTITY,
-    });
-  } catch (thrown) {
-    const error = KvorumError.from(thrown);
-    if (error.code !== "data_locked") {
-      throw error;
-    }
-    const holder = holderFrom(error.details);
-    const advice = "several of them need a cluster (kvorum up)";
-    throw new KvorumError("data_locked", `${directory} is in use by ${holder}; ${advice}`, {
-      cause: error,
-      details: error.details,
-    });
   }
 }

@@ -1,11 +1,12 @@
-// A store's replica, reference-counted among its users in this process. If its state is corrupt, it is reopened, which repairs the
+// A store's replica, reference-counted among its users in this thread. If its state is corrupt, it is reopened, which repairs the
 // state from the checkpoint and the log; operations wait meanwhile.
 
 import { randomBytes } from "node:crypto";
 import { bytesToHex, KvorumError, parseClientId, WeightedSemaphore } from "@kvorum/base";
 import type { ClientContext, Gateway, Operation, Outcome } from "@kvorum/kv";
-import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
+import { failedOutcome, TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import { isStateCorrupt, type Replica, type ReplicaSettings, sizeOfWrite } from "@kvorum/replica";
+import { realTime } from "@kvorum/runtime";
 import type { Stores } from "@kvorum/storage";
 import { IN_FLIGHT_BYTES_MAX, OPERATION_BYTES_MIN } from "../limits.ts";
 import { createLocalClock } from "./local-clock.ts";
@@ -13,12 +14,29 @@ import { LOCAL_REGION, openLocalReplica } from "./local-replica.ts";
 import { LocalSubmitter } from "./local-submitter.ts";
 
 const CLIENT_ID_BYTES = 16;
+const WRITING_KINDS: ReadonlySet<Operation["kind"]> = new Set(["commit", "queue", "drop_database"]);
+
+export interface StoreFiles {
+  /** Called again for a repair. */
+  open(): Promise<Stores>;
+  /** The error for the store's users if its path no longer leads to these files. */
+  findLoss?(): KvorumError | undefined;
+  /** @throws KvorumError disk_full, disk_failed — the write must not be made */
+  beforeWrite?(): void;
+  /** Another process can open the files when this returns. Never throws. */
+  close(): void;
+}
 
 export interface SharedReplicaOptions {
-  readonly openStores: () => Promise<Stores>;
+  readonly files: StoreFiles;
   readonly settings: ReplicaSettings;
-  /** Called once, when the last user has closed it, with the closing of its stores. */
-  readonly onEnd: (closed: Promise<void>) => void;
+  /** Called once, when its files have been closed. */
+  readonly onEnd?: () => void;
+}
+
+/** Follows the latest user, since each file of a test runner has its own Date. */
+interface WallTime {
+  nowMs: () => number;
 }
 
 interface Opened {
@@ -39,23 +57,29 @@ export class SharedReplica {
   });
   readonly #users = new Set<LocalSubmitter>();
   readonly #inFlight = new Set<Submission>();
+  readonly #wallTime: WallTime;
   #opened: Opened;
+  #hasEnded = false;
+  /** Writes that are submitted together share one check of the files, which costs a system call. */
+  #areFilesChecked = false;
   /** Never rejects. */
   #repair: Promise<void> | null = null;
   /** The fatal error that stopped it; null while it runs. */
   #failure: KvorumError | null = null;
 
-  /** @throws KvorumError data_corrupt, disk_full, disk_failed; whatever `openStores` throws */
+  /** @throws KvorumError data_corrupt, disk_full, disk_failed; whatever `files.open` throws */
   static async open(options: SharedReplicaOptions): Promise<SharedReplica> {
     const onFatal = (error: unknown): void => shared.#fail(error);
-    const opened = await openReplica(options, onFatal).catch((error: unknown) =>
-      isStateCorrupt(error) ? openReplica(options, onFatal) : Promise.reject(error),
+    const wallTime = { nowMs: () => Date.now() };
+    const opened = await openReplica(options, wallTime, onFatal).catch((error: unknown) =>
+      isStateCorrupt(error) ? openReplica(options, wallTime, onFatal) : Promise.reject(error),
     );
-    const shared = new SharedReplica(options, opened);
+    const shared = new SharedReplica(options, wallTime, opened);
     return shared;
   }
 
-  private constructor(options: SharedReplicaOptions, opened: Opened) {
+  private constructor(options: SharedReplicaOptions, wallTime: WallTime, opened: Opened) {
+    this.#wallTime = wallTime;
     this.#options = options;
     this.#opened = opened;
   }
@@ -70,7 +94,8 @@ export class SharedReplica {
   }
 
   /** Precondition: it has not ended. */
-  join(): LocalSubmitter {
+  join(wallNowMs: () => number): LocalSubmitter {
+    this.#wallTime.nowMs = wallNowMs;
     const user: LocalSubmitter = new LocalSubmitter({
       clientId: parseClientId(bytesToHex(randomBytes(CLIENT_ID_BYTES))),
       gateway: this.#gateway,
@@ -83,22 +108,83 @@ export class SharedReplica {
     return user;
   }
 
+  /** Stops the replica and closes its files. Idempotent. */
+  end(): void {
+    if (!this.#hasEnded) {
+      this.#hasEnded = true;
+      this.#opened.replica.stop();
+      this.#options.files.close();
+      this.#options.onEnd?.();
+    }
+  }
+
+  /** Fails its users and ends if its files were deleted, moved or replaced, since no later open would find their writes. */
+  endIfLost(): void {
+    const loss = this.#repair === null && !this.#hasEnded ? this.#options.files.findLoss?.() : undefined;
+    if (loss !== undefined) {
+      this.#stopFor(loss);
+      this.end();
+    }
+  }
+
   #submit(submission: Submission): void {
     this.#inFlight.add(submission);
-    if (this.#repair === null) {
-      this.#opened.replica.submit(submission.operation, submission.context, (outcome) => {
-        this.#inFlight.delete(submission);
-        submission.onOutcome(outcome);
-      });
+    if (this.#repair !== null) {
+      return;
+    }
+    const { operation, context } = submission;
+    const finish = (outcome: Outcome): void => {
+      this.#inFlight.delete(submission);
+      submission.onOutcome(outcome);
+    };
+    if (this.#hasEnded) {
+      // Deferred, so that a call from an `exit` listener does not change the exit code by an unhandled rejection.
+      realTime.setImmediate(() => finish(failedOutcome("closed", "the store was closed")));
+      return;
+    }
+    const refusal = this.#prepare(operation);
+    if (refusal === undefined) {
+      this.#opened.replica.submit(operation, context, finish);
+    } else {
+      finish(failedOutcome(refusal.code, refusal.message));
+      this.endIfLost();
+    }
+  }
+
+  /** @returns why the operation is refused, if it is */
+  #prepare({ kind }: Operation): KvorumError | undefined {
+    const { files } = this.#options;
+    if (this.#areFilesChecked || !WRITING_KINDS.has(kind)) {
+      return undefined;
+    }
+    try {
+      const loss = files.findLoss?.();
+      if (loss === undefined) {
+        files.beforeWrite?.();
+        this.#areFilesChecked = true;
+        void Promise.resolve().then(() => {
+          this.#areFilesChecked = false;
+        });
+      }
+      return loss;
+    } catch (error) {
+      return KvorumError.from(error);
     }
   }
 
   #fail(thrown: unknown): void {
+    this.endIfLost();
+    if (this.#hasEnded) {
+      return;
+    }
     if (!isStateCorrupt(thrown)) {
       this.#stopFor(thrown);
     } else if (this.#repair === null && this.#failure === null && this.#users.size > 0) {
       process.emitWarning(`${thrown.message}; repairing it from the checkpoint and the log`, { code: thrown.code });
-      this.#repair = this.#reopen().catch((error: unknown) => this.#stopFor(error));
+      this.#repair = this.#reopen().catch((error: unknown) => {
+        this.#stopFor(error);
+        this.end();
+      });
       this.#failWrites(thrown);
     }
   }
@@ -124,7 +210,9 @@ export class SharedReplica {
     this.#opened.replica.stop();
     await this.#opened.stores.close().catch(() => undefined); // with the same error
     const { promise: failed, reject } = Promise.withResolvers<never>();
-    this.#opened = await openReplica(this.#options, (error) => (this.#repair ? reject(error) : this.#fail(error)));
+    this.#opened = await openReplica(this.#options, this.#wallTime, (error) =>
+      this.#repair ? reject(error) : this.#fail(error),
+    );
     const { replica } = this.#opened;
     const context = { clientRegion: LOCAL_REGION, isConnected: () => true };
     const submit = (operation: Operation): Promise<Outcome> =>
@@ -138,12 +226,15 @@ export class SharedReplica {
 
   #leave(user: LocalSubmitter): void {
     this.#users.delete(user);
-    if (this.#users.size === 0) {
-      const close = (): Promise<void> => {
-        this.#opened.replica.stop();
-        return this.#opened.stores.close();
-      };
-      this.#options.onEnd(this.#repair?.then(close) ?? close());
+    const endIfUnused = (): void => {
+      if (this.#users.size === 0) {
+        this.end();
+      }
+    };
+    if (this.#repair === null) {
+      endIfUnused();
+    } else {
+      void this.#repair.then(endIfUnused);
     }
   }
 }
@@ -167,12 +258,14 @@ export async function untilRecovered(
 }
 
 async function openReplica(
-  { openStores, settings }: SharedReplicaOptions,
+  { files, settings }: SharedReplicaOptions,
+  wallTime: WallTime,
   onFatal: (error: unknown) => void,
 ): Promise<Opened> {
-  const stores = await openStores();
+  const stores = await files.open();
+  const clock = createLocalClock(() => wallTime.nowMs());
   try {
-    return { stores, replica: await openLocalReplica({ stores, settings, clock: createLocalClock(), onFatal }) };
+    return { stores, replica: await openLocalReplica({ stores, settings, clock, onFatal }) };
   } catch (error) {
     await stores.close().catch(() => undefined); // the first error is the cause
     throw error;

@@ -45,15 +45,15 @@ test.each(["missing", "empty"])("storeFolderOf: interleaved opens of a file that
       expect(call).toBeGreaterThan(3);
       return;
     }
-    const text = fs.readFileSync(path, "utf8");
     const later = storeFolderOf(path);
     expect(folders).toEqual([later, later]);
-    expect(text).toBe(`kvorum store ${basename(later)}\n`);
+    expect(fs.readdirSync(`${path}.kvorum`)).toEqual([basename(later)]);
   }
 });
 
 test("storeFolderOf: the first id counts if a killed process left another", () => {
   const path = join(directory, "killed.db");
   fs.writeFileSync(path, ["a", "b", "c"].map((digit) => `kvorum store ${digit.repeat(16)}\n`).join(""));
+  fs.mkdirSync(join(`${path}.kvorum`, "a".repeat(16)), { recursive: true });
   expect(basename(storeFolderOf(path))).toBe("a".repeat(16));
 });

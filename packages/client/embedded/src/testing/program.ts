@@ -11,6 +11,7 @@ const kv = await openKv(path);
 let written = 0;
 
 if (mode === "few") {
+  process.on("exit", () => void kv.set(["too late"], true));
   for (let number = 0; number < COMMITS; number++) {
     await write();
   }

@@ -1,7 +1,7 @@
 // Ownership and locking of a data directory, with the stores opened as a node opens them.
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { cp, mkdir, readdir, readFile, rename, rm, symlink, writeFile } from "node:fs/promises";
+import { cp, mkdir, open, readdir, readFile, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
@@ -16,6 +16,7 @@ import { createTestEntries } from "../testing/entries.ts";
 import { createTemporaryDirectory } from "../testing/temporary-directory.ts";
 import type { DataIdentity } from "./data-identity.ts";
 import { acquireDirectoryLock } from "./directory-lock.ts";
+import { lockFileIn } from "./kernel-lock.ts";
 
 const IDENTITY: DataIdentity = { cluster: "test", datacenter: parseDatacenterId("us-east4-a") };
 const KEY = Uint8Array.of(1);
@@ -104,14 +105,16 @@ test.for([
   const holder = await acquireDirectoryLock(original);
   // Without /proc the mark has no start time, and only the kernel lock counts.
   if (hasProcessTable()) {
-    await holder.release();
+    holder.release();
   }
+  // A holder that lost the lock still has its file open.
+  await using _file = await open(lockFileIn(original));
   await addName(original, other);
   await expect(acquireDirectoryLock(other)).rejects.toMatchObject({
     code: "data_locked",
     details: { pid: process.pid },
   });
-  await holder.release();
+  holder.release();
 });
 
 test("data directory: opening waits for a holder that is about to release it", async () => {
@@ -121,10 +124,10 @@ test("data directory: opening waits for a holder that is about to release it", a
   // Ends the holder when the first attempt has failed and the next one is scheduled.
   using wait = vi.spyOn(realTime, "setTimeout").mockImplementationOnce((retry, delayMs) => {
     holder.markClean();
-    void holder.release();
+    holder.release();
     return setTimeout(retry, delayMs);
   });
-  await (await acquireDirectoryLock(temporary.path)).release();
+  (await acquireDirectoryLock(temporary.path)).release();
   expect(wait).toHaveBeenCalled();
 });
 

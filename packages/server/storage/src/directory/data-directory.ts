@@ -16,6 +16,7 @@ import { KvorumError } from "@kvorum/base";
 import { isThisBoot, syncDirectory } from "@kvorum/runtime/platform";
 import { Ballast } from "../disk/ballast.ts";
 import { diskErrorFrom } from "../disk/disk-error.ts";
+import type { AssertHeld } from "../disk/synced-file.ts";
 import { diskSpaceOf } from "../disk/volume.ts";
 import { BALLAST_STEP_BYTES } from "../limits.ts";
 import { isStateIntact } from "../lmdb/scrub.ts";
@@ -30,14 +31,14 @@ export interface DataDirectory {
   readonly branchDirectory: string;
   /** Resolves once releases that predate the current log format would refuse to open the directory. */
   readonly refuseEarlierReleases: () => Promise<void>;
-  /** Marks the directory as cleanly closed, for a process that exits with the state flushed. */
-  markClean(): void;
+  readonly isHeld: DirectoryLock["isHeld"];
+  readonly assertHeld: AssertHeld;
   /** Releases the directory as cleanly closed, after the state was flushed. */
-  release(): Promise<void>;
+  release(): void;
   /** Releases the directory in its original state, if its stores could not be opened or flushed. */
-  releaseUnchanged(): Promise<void>;
+  releaseUnchanged(): void;
   /** Releases the directory with an untrusted state: the next open restores the checkpoint. */
-  distrust(): Promise<void>;
+  distrust(): void;
 }
 
 /**
@@ -59,7 +60,7 @@ export async function openDataDirectory(directory: string, identity: DataIdentit
     try {
       return await prepareDirectory(directory, identity, lock);
     } catch (error) {
-      await lock.restoreRecord().finally(lock.release);
+      releaseAfter(lock.restoreRecord, lock);
       throw error;
     }
   } catch (error) {
@@ -79,18 +80,32 @@ async function prepareDirectory(
   }
   const logDirectory = join(directory, "log");
   await checkNoFileMissing(directory, logDirectory);
-  const state = await StateDirectories.open(directory, lastEndOf(lock), isStateIntact);
+  const assertHeld = (): void => {
+    if (!lock.isHeld()) {
+      throw new KvorumError("disk_failed", `write in ${directory}: it was closed, deleted, moved or replaced`);
+    }
+  };
+  const state = await StateDirectories.open(directory, lastEndOf(lock), isStateIntact, assertHeld);
   await syncDirectory(directory);
   return {
     logDirectory,
     state,
     branchDirectory: join(directory, "branches"),
     refuseEarlierReleases: () => writeIdentity(directory, identity),
-    markClean: lock.markClean,
-    release: () => Promise.resolve().then(lock.markClean).finally(lock.release),
-    releaseUnchanged: () => lock.restoreRecord().finally(lock.release),
-    distrust: () => lock.distrust().finally(lock.release),
+    isHeld: lock.isHeld,
+    assertHeld,
+    release: () => releaseAfter(lock.markClean, lock),
+    releaseUnchanged: () => releaseAfter(lock.restoreRecord, lock),
+    distrust: () => releaseAfter(lock.distrust, lock),
   };
+}
+
+function releaseAfter(record: () => void, lock: DirectoryLock): void {
+  try {
+    record();
+  } finally {
+    lock.release();
+  }
 }
 
 function lastEndOf({ abandonedBy }: DirectoryLock): DirectoryEnd {

@@ -1,31 +1,36 @@
 // One process per data directory. The kernel lock (kernel-lock.ts) excludes others. The file `lock` records which
 // process has the directory open, and in which boot. If it still exists at the next start, the last shutdown was
 // unclean, or the directory is a copy of an open one.
-import { rmSync, statSync } from "node:fs";
-import { readFile, writeFile } from "node:fs/promises";
+import { readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { codeOf, KvorumError } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
 import { isRunning, NO_PROCESS, ownProcessIdentity, type ProcessIdentity } from "../disk/process-identity.ts";
 import { LOCK_POLL_INTERVAL_MS, LOCK_WAIT_MS } from "../limits.ts";
-import { findLockHolder, tryKernelLock } from "./kernel-lock.ts";
+import { findLockHolder, lockFileIn, tryKernelLock } from "./kernel-lock.ts";
 
 export interface DirectoryLock {
   /** The previous holder, if it shut down uncleanly. */
   readonly abandonedBy: ProcessIdentity | undefined;
+  /**
+   * False after release, and once the directory was deleted, moved or replaced. Its path may then lead to the files of another
+   * holder, so nothing is recorded any more.
+   */
+  isHeld(): boolean;
   /** Records a clean shutdown. Precondition: the state is flushed and will not change. */
   markClean(): void;
   /** Restores the original record, so that an unclean shutdown is still detected. */
-  restoreRecord(): Promise<void>;
+  restoreRecord(): void;
   /** Records an unknown boot, so that the next holder does not trust unflushed data. */
-  distrust(): Promise<void>;
-  release(): Promise<void>;
+  distrust(): void;
+  release(): void;
 }
 
 /** The contents of the file `lock`. */
 interface LockMark extends ProcessIdentity {
   /** The directory that the process locked, since the file is copied with it. Absent in the marks of 2dd0e12 and earlier. */
-  readonly directoryId?: string;
+  readonly directoryId?: string | undefined;
 }
 
 /** Waits up to LOCK_WAIT_MS for the holder to end. @throws KvorumError data_locked */
@@ -37,20 +42,31 @@ export async function acquireDirectoryLock(directory: string): Promise<Directory
   if (release === null) {
     throw lockedBy(path, abandonedBy);
   }
-  const write = (mark: LockMark): Promise<void> => writeFile(path, JSON.stringify(mark));
-  const markClean = (): void => rmSync(path, { force: true });
+  const lockFile = lockFileIn(directory);
+  let heldId: string | undefined;
+  const isHeld = (): boolean => heldId !== undefined && findFileId(lockFile) === heldId;
+  const record = (mark: LockMark | undefined): void => {
+    if (isHeld()) {
+      writeMark(path, mark);
+    }
+  };
   try {
-    await write({ ...ownProcessIdentity(), hasKernelLock: true, directoryId: readDirectoryId(directory) });
+    heldId = findFileId(lockFile);
+    record({ ...ownProcessIdentity(), hasKernelLock: true, directoryId: findFileId(directory) });
   } catch (error) {
-    await release();
+    release();
     throw error;
   }
   return {
     abandonedBy,
-    markClean,
-    restoreRecord: async () => (abandonedBy === undefined ? markClean() : await write(abandonedBy)),
-    distrust: () => write({ pid: NO_PROCESS, startTicks: null, bootId: null }),
-    release,
+    isHeld,
+    markClean: () => record(undefined),
+    restoreRecord: () => record(abandonedBy),
+    distrust: () => record({ pid: NO_PROCESS, startTicks: null, bootId: null }),
+    release: () => {
+      heldId = undefined;
+      release();
+    },
   };
 }
 
@@ -84,14 +100,43 @@ async function waitForKernelLock(directory: string, markPath: string): ReturnTyp
  * been reused. A process of 32358b2 holds no kernel lock.
  */
 function isCertainlyHeld(directory: string, mark: LockMark): boolean {
-  const isCopy = mark.directoryId !== undefined && mark.directoryId !== readDirectoryId(directory);
-  return !isCopy && isRunning(mark) && (mark.startTicks !== null || mark.hasKernelLock !== true);
+  const isCopy = mark.directoryId !== undefined && mark.directoryId !== findFileId(directory);
+  if (isCopy || !isRunning(mark)) {
+    return false;
+  }
+  return mark.hasKernelLock !== true || (mark.startTicks !== null && mayHaveOpen(mark.pid, lockFileIn(directory)));
+}
+
+/** A process outlives its hold on a directory if the thread that opened it was terminated, which leaves the mark behind. */
+function mayHaveOpen(pid: number, path: string): boolean {
+  const descriptors = `/proc/${pid}/fd`;
+  try {
+    const id = findFileId(path);
+    return id === undefined || readdirSync(descriptors).some((name) => findFileId(join(descriptors, name)) === id);
+  } catch {
+    return true; // It is another user's process.
+  }
 }
 
 /** An id that survives a symlink, a bind mount or a rename. A copy has another inode, and a volume snapshot another device. */
-function readDirectoryId(directory: string): string {
-  const { dev, ino } = statSync(directory, { bigint: true });
-  return `${dev}-${ino}`;
+function findFileId(path: string): string | undefined {
+  try {
+    const { dev, ino } = statSync(path, { bigint: true });
+    return `${dev}-${ino}`;
+  } catch (error) {
+    if (codeOf(error) === "ENOENT" || codeOf(error) === "ENOTDIR") {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+function writeMark(path: string, mark: LockMark | undefined): void {
+  if (mark === undefined) {
+    rmSync(path, { force: true });
+  } else {
+    writeFileSync(path, JSON.stringify(mark));
+  }
 }
 
 async function readMark(path: string): Promise<LockMark | undefined> {

@@ -23,7 +23,7 @@ const ANY_KEY = Uint8Array.of(1);
 const READER_PATTERN = /^\s*(\d+) \S+ \S+$/gm;
 
 /** @returns a function that releases the lock; null if another process or thread holds it */
-export async function tryKernelLock(dataDirectory: string): Promise<(() => Promise<void>) | null> {
+export async function tryKernelLock(dataDirectory: string): Promise<(() => void) | null> {
   const directory = lockDirectoryIn(dataDirectory);
   await mkdir(directory, { recursive: true });
   const releaseDescriptor = tryDescriptorLock(dirname(directory));
@@ -38,13 +38,14 @@ export async function tryKernelLock(dataDirectory: string): Promise<(() => Promi
       releaseDescriptor();
     }
   }
-  const held = environment;
-  let releasing: Promise<void> | undefined;
   return (
-    held &&
-    ((): Promise<void> => {
-      releasing ??= closeEnvironment(held).finally(releaseDescriptor);
-      return releasing;
+    environment &&
+    ((): void => {
+      if (environment !== null) {
+        void closeEnvironment(environment);
+        environment = null;
+        releaseDescriptor();
+      }
     })
   );
 }
@@ -82,6 +83,11 @@ export function findLockHolder(dataDirectory: string): number | undefined {
   } finally {
     void environment.close(); // synchronous, since no transaction was begun
   }
+}
+
+/** A file that the holder keeps open, so that no other file can get its inode. */
+export function lockFileIn(dataDirectory: string): string {
+  return join(lockDirectoryIn(dataDirectory), "lock.mdb");
 }
 
 function lockDirectoryIn(dataDirectory: string): string {
@@ -139,7 +145,7 @@ function openLocking(directory: string): number | null {
 
 /** Deno passes no descriptors to programs, and would ask for a permission. */
 function isRefusedByFlock(descriptor: number): boolean {
-  const program = "Deno" in globalThis ? undefined : FLOCK_PATHS.find((path) => existsSync(path));
+  const program = "deno" in process.versions ? undefined : FLOCK_PATHS.find((path) => existsSync(path));
   try {
     const ended = program && spawnSync(program, ["-n", "0"], { stdio: [descriptor, "ignore", "pipe"] });
     // Other failures, such as a file system without these locks, print a message.

@@ -8,6 +8,7 @@ import { isMainThread } from "node:worker_threads";
 import { mustExist } from "@kvorum/base";
 import type { Database } from "lmdb";
 import { JOINED_BYTES_MAX, JOINED_STORES_MAX, THAW_COMMIT_ROWS } from "../limits.ts";
+import { mainProcess } from "../main-process.ts";
 import type { BinaryDatabase } from "./environment.ts";
 import { loadLmdb } from "./load-lmdb.ts";
 import type { PreallocatedPages } from "./preallocated-pages.ts";
@@ -29,15 +30,20 @@ type EndTransaction = (result: unknown) => void;
  * forever.
  */
 const OPEN = new Set<BatchedCommits>();
-process.prependListener("exit", () => {
+
+function abortAll(): void {
   for (const commits of OPEN) {
     commits.abort();
   }
-});
+}
 
-/** False in a worker, which can be terminated without notice: lmdb-js would wait for its transaction forever. */
+/**
+ * Only Node's main thread always emits `exit` before lmdb-js closes its environments. A worker can be terminated without notice,
+ * and so can the main thread of another runtime, as in `deno test` and `deno run --watch`.
+ */
 function mayStayOpen(): boolean {
-  return isMainThread && OPEN.size <= JOINED_STORES_MAX;
+  const { deno, bun } = process.versions;
+  return isMainThread && deno === undefined && bun === undefined && OPEN.size <= JOINED_STORES_MAX;
 }
 
 export class BatchedCommits {
@@ -193,6 +199,9 @@ export class BatchedCommits {
       return;
     }
     OPEN.delete(this);
+    if (OPEN.size === 0) {
+      mainProcess().off("exit", abortAll);
+    }
     this.#end = undefined;
     end(result);
   }
@@ -206,6 +215,10 @@ export class BatchedCommits {
         end = settle;
       },
     }));
+    // Not permanently, because a test runner loads this module once for each file.
+    if (OPEN.size === 0) {
+      mainProcess().prependListener("exit", abortAll);
+    }
     OPEN.add(this);
     return mustExist(end, "the end of a transaction of lmdb-js");
   }

@@ -5,6 +5,7 @@
 // later. Free pages are copied too, in whatever state they are.
 import { closeSync, openSync } from "node:fs";
 import { open } from "node:fs/promises";
+import type { AssertHeld } from "../disk/synced-file.ts";
 import { COPY_STEP_BYTES } from "../limits.ts";
 import { readMetaPages } from "./data-file.ts";
 
@@ -13,7 +14,12 @@ import { readMetaPages } from "./data-file.ts";
  * Precondition: only this thread commits, and it holds a read transaction until the copy ends.
  * @param usedBytes up to the last committed page
  */
-export async function copyDataFile(from: string, to: string, usedBytes: number): Promise<void> {
+export async function copyDataFile(
+  from: string,
+  to: string,
+  usedBytes: number,
+  assertHeld?: AssertHeld,
+): Promise<void> {
   // Synchronous, so that no commit comes between the caller's `usedBytes` and these pages.
   const file = openSync(from, "r");
   let metaPages: Uint8Array;
@@ -24,6 +30,7 @@ export async function copyDataFile(from: string, to: string, usedBytes: number):
   }
   const source = await open(from, "r");
   try {
+    assertHeld?.();
     const target = await open(to, "w");
     try {
       await target.writeFile(metaPages);
@@ -39,6 +46,7 @@ export async function copyDataFile(from: string, to: string, usedBytes: number):
         position += bytesRead;
         if (position < usedBytes) {
           await target.datasync();
+          assertHeld?.();
         }
       }
     } finally {

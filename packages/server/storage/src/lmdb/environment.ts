@@ -46,6 +46,7 @@ export function openEnvironment(options: EnvironmentOptions): BinaryDatabase {
 /**
  * Closes without a timer: Deno's test runner crashes if an environment is open when it ends. lmdb-js keeps a read transaction per
  * event loop iteration, and closing hangs if an older one exists (lmdb-js 3.5.6, measured), so that one is reset first.
+ * An environment that had only synchronous transactions is closed when the call returns.
  */
 export async function closeEnvironment(environment: BinaryDatabase): Promise<void> {
   environment.resetReadTxn();

@@ -1,9 +1,9 @@
 // lmdb is a native addon, so it is loaded when the first data directory is opened. Programs that open none need no
 // --allow-ffi under Deno, and their bundlers do not see it.
 import { dirname, join } from "node:path";
-import { runInThisContext } from "node:vm";
 import { KvorumError } from "@kvorum/base";
 import type * as Lmdb from "lmdb";
+import { mainProcess } from "../main-process.ts";
 
 let loaded: typeof Lmdb | undefined;
 
@@ -24,9 +24,10 @@ export function loadLmdb(): typeof Lmdb {
 
 function requireLmdb(): typeof Lmdb {
   // The runtime's own loader: a test runner's would run lmdb with fake timers, and bundlers follow an imported createRequire.
-  const mainProcess: NodeJS.Process = runInThisContext("globalThis.process") ?? process;
   // In a CommonJS bundle import.meta is empty.
-  const load = mainProcess.getBuiltinModule("node:module").createRequire(import.meta.url ?? __filename);
+  const load = mainProcess()
+    .getBuiltinModule("node:module")
+    .createRequire(import.meta.url ?? __filename);
   // The ES module, because the CommonJS build cannot find its addon where jsdom has defined `document`.
   return load(join(dirname(load.resolve("lmdb")), "..", "node-index.js"));
 }

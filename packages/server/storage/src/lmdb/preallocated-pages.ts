@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { assert } from "@kvorum/base";
 import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { padFile } from "../disk/pad-file.ts";
+import type { AssertHeld } from "../disk/synced-file.ts";
 import { COMMIT_PAGES, PAGE_SIZE_BYTES, SPARE_BYTES_MAX, SPARE_BYTES_MIN } from "../limits.ts";
 import type { BinaryDatabase } from "./environment.ts";
 
@@ -26,6 +27,7 @@ export class PreallocatedPages {
   readonly #environment: BinaryDatabase;
   readonly #path: string;
   readonly #capacity: DirectoryCapacity;
+  readonly #assertHeld: AssertHeld | undefined;
   /** A lower bound on the file size. */
   #fileBytes = 0;
   /** An upper bound on the bytes in use. */
@@ -33,7 +35,8 @@ export class PreallocatedPages {
   /** The file size that the last commit needed, if it was refused; otherwise 0. */
   #refusedBytes = 0;
 
-  constructor(environment: BinaryDatabase, directory: string, capacity: DirectoryCapacity) {
+  constructor(environment: BinaryDatabase, directory: string, capacity: DirectoryCapacity, assertHeld?: AssertHeld) {
+    this.#assertHeld = assertHeld;
     this.#environment = environment;
     this.#path = join(directory, "data.mdb");
     this.#capacity = capacity;
@@ -88,6 +91,7 @@ export class PreallocatedPages {
   }
 
   #padTo(bytes: number): void {
+    this.#assertHeld?.();
     this.#fileBytes = padFile(this.#path, Math.ceil(bytes / PAGE_SIZE_BYTES) * PAGE_SIZE_BYTES);
   }
 }

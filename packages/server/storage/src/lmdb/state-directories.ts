@@ -8,13 +8,13 @@
 //
 // Torn writes cannot be detected in the file, so state.json records the boot and the volume in which the state was last
 // known good. After an unclean shutdown with a change of either, or after corruption was found, the checkpoint replaces the state.
-import { existsSync, rmSync, writeFileSync } from "node:fs";
-import { constants, copyFile, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { constants, copyFile, mkdir, readdir, readFile, rm, unlink, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { assert, codeOf, KvorumError } from "@kvorum/base";
 import { isThisBoot, readBootId, readVolumeId, syncDirectory } from "@kvorum/runtime/platform";
 import { diskErrorFrom } from "../disk/disk-error.ts";
-import { replaceFile, syncFile } from "../disk/synced-file.ts";
+import { type AssertHeld, replaceFile, syncFile } from "../disk/synced-file.ts";
 import { DamagedStates } from "./damaged-states.ts";
 import { DATA_FILE, isCutShort } from "./data-file.ts";
 
@@ -73,11 +73,13 @@ export class StateDirectories {
   readonly #directory: string;
   readonly origin: StateOrigin;
   readonly damaged: DamagedStates;
+  readonly assertHeld: AssertHeld | undefined;
   #pointer: StatePointer;
   /** The next directory number. Invariant: above every number in use. */
   #nextNumber: number;
 
-  private constructor(directory: string, origin: StateOrigin, pointer: StatePointer) {
+  private constructor(directory: string, origin: StateOrigin, pointer: StatePointer, assertHeld?: AssertHeld) {
+    this.assertHeld = assertHeld;
     this.#directory = directory;
     this.origin = origin;
     this.damaged = new DamagedStates(directory);
@@ -89,7 +91,12 @@ export class StateDirectories {
    * Finds or creates the state in a data directory that this process has locked, and removes crash leftovers.
    * @throws KvorumError data_corrupt — state.json is damaged
    */
-  static async open(directory: string, lastEnd: DirectoryEnd, isIntact: IsIntact): Promise<StateDirectories> {
+  static async open(
+    directory: string,
+    lastEnd: DirectoryEnd,
+    isIntact: IsIntact,
+    assertHeld?: AssertHeld,
+  ): Promise<StateDirectories> {
     const stored = await readPointer(directory);
     await removeReplacedDamage(directory, stored?.checkpoint ?? null, isIntact);
     const isCorrupt = stored !== undefined && isKnownCorrupt(directory, stored, lastEnd);
@@ -104,7 +111,7 @@ export class StateDirectories {
       await replaceFile(join(directory, POINTER_FILE), pointerText(pointer));
     }
     await removeOthers(directory, pointer);
-    return new StateDirectories(directory, origin, pointer);
+    return new StateDirectories(directory, origin, pointer, assertHeld);
   }
 
   /** The directory of the active LMDB environment. */
@@ -125,6 +132,7 @@ export class StateDirectories {
   setIncomplete(isIncomplete: boolean): void {
     const path = join(this.#directory, INCOMPLETE_FILE);
     try {
+      this.assertHeld?.();
       if (isIncomplete) {
         writeFileSync(path, "");
       } else {
@@ -139,8 +147,9 @@ export class StateDirectories {
   async create(kind: "state" | "checkpoint"): Promise<string> {
     const path = join(this.#directory, `${kind}-${this.#nextNumber}`);
     this.#nextNumber += 1;
-    await rm(path, { recursive: true, force: true });
-    await mkdir(path);
+    await this.remove(path);
+    this.assertHeld?.();
+    mkdirSync(path);
     return path;
   }
 
@@ -158,14 +167,18 @@ export class StateDirectories {
       checkpoint: basename(change.checkpoint),
       ...(change.state === undefined ? {} : { state: basename(change.state) }),
     };
-    await replaceFile(join(this.#directory, POINTER_FILE), pointerText(pointer));
+    await replaceFile(join(this.#directory, POINTER_FILE), pointerText(pointer), this.assertHeld);
     this.#pointer = pointer;
   }
 
   /** Removes an inactive directory whose environment is closed. */
   async remove(path: string): Promise<void> {
     assert(path !== this.stateDirectory && path !== this.checkpointDirectory, `${path} is in use`);
-    await rm(path, { recursive: true, force: true });
+    this.assertHeld?.();
+    // Only this file takes long to free. If it cannot be removed, rmSync reports why.
+    await unlink(join(path, DATA_FILE)).catch(() => undefined);
+    this.assertHeld?.();
+    rmSync(path, { recursive: true, force: true });
   }
 }
 

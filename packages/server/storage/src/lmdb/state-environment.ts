@@ -12,7 +12,7 @@ import type { Database, RangeOptions, Transaction } from "lmdb";
 import { BackgroundFlush } from "../disk/background-flush.ts";
 import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { diskErrorFrom } from "../disk/disk-error.ts";
-import { syncFile } from "../disk/synced-file.ts";
+import { type AssertHeld, syncFile, syncFileNow } from "../disk/synced-file.ts";
 import { PAGE_SIZE_BYTES, SNAPSHOT_AGE_MS_MAX } from "../limits.ts";
 import { TABLES } from "../snapshot-rows.ts";
 import { BatchedCommits } from "./batched-commits.ts";
@@ -49,6 +49,7 @@ const NO_KEY = new Uint8Array(0);
 export interface StateEnvironmentOptions {
   readonly directory: string;
   readonly capacity: DirectoryCapacity;
+  readonly assertHeld?: AssertHeld | undefined;
   /** Called before a read throws this error. */
   readonly onCorrupt: (error: KvorumError) => void;
 }
@@ -66,6 +67,7 @@ export class StateEnvironment {
   /** False for a state of an earlier release, until it is rewritten. */
   readonly hasChecksums: boolean;
   readonly #onCorrupt: StateEnvironmentOptions["onCorrupt"];
+  readonly #assertHeld: AssertHeld | undefined;
   readonly #environment: BinaryDatabase;
   readonly #tables: Tables;
   readonly #spare: PreallocatedPages;
@@ -76,13 +78,17 @@ export class StateEnvironment {
   #onUnused: (() => void) | undefined;
   #closing: Promise<void> | undefined;
 
-  private constructor({ directory, capacity, onCorrupt }: StateEnvironmentOptions, environment: BinaryDatabase) {
+  private constructor(
+    { directory, capacity, onCorrupt, assertHeld }: StateEnvironmentOptions,
+    environment: BinaryDatabase,
+  ) {
     this.directory = directory;
     this.#onCorrupt = onCorrupt;
+    this.#assertHeld = assertHeld;
     this.#environment = environment;
     this.hasChecksums = !hasTable(environment, "meta");
     this.#tables = openTables(environment, this.hasChecksums ? CHECKSUMMED_SUFFIX : "");
-    this.#spare = new PreallocatedPages(environment, directory, capacity);
+    this.#spare = new PreallocatedPages(environment, directory, capacity, assertHeld);
     this.#commits = new BatchedCommits(environment, this.#spare, (bytes) => {
       this.#background.wrote(bytes);
       this.#closeCostlySnapshots();
@@ -97,6 +103,7 @@ export class StateEnvironment {
   static async open(options: StateEnvironmentOptions): Promise<StateEnvironment> {
     let environment: BinaryDatabase | undefined;
     try {
+      options.assertHeld?.();
       environment = openEnvironment({ directory: options.directory, noSync: true });
       return new StateEnvironment(options, environment);
     } catch (error) {
@@ -160,6 +167,7 @@ export class StateEnvironment {
   }
 
   thaw(): void {
+    this.#assertHeld?.();
     this.#commits.thaw();
   }
 
@@ -278,7 +286,7 @@ export class StateEnvironment {
   async copyTo(directory: string): Promise<void> {
     const snapshot = this.openSnapshot();
     try {
-      await copyDataFile(join(this.directory, DATA_FILE), join(directory, DATA_FILE), this.usedBytes);
+      await copyDataFile(join(this.directory, DATA_FILE), join(directory, DATA_FILE), this.usedBytes, this.#assertHeld);
       await this.#background.settle();
       this.#background.throwIfFailed();
     } finally {
@@ -286,9 +294,14 @@ export class StateEnvironment {
     }
   }
 
+  /** Resolves when no background flush is in flight. Never rejects. */
   async settle(): Promise<void> {
     await this.#background.settle();
+  }
+
+  flushNow(): void {
     this.commit();
+    syncFileNow(join(this.directory, DATA_FILE));
   }
 
   /** Resolves when no snapshot is open any more. */
@@ -300,7 +313,7 @@ export class StateEnvironment {
     }
   }
 
-  /** Discards uncommitted changes and invalidates open snapshots. Idempotent. */
+  /** Discards uncommitted changes and invalidates open snapshots. LMDB is closed when the call returns. Idempotent. */
   close(): Promise<void> {
     this.#closing ??= this.#closeOnce();
     return this.#closing;
@@ -353,8 +366,8 @@ export class StateEnvironment {
       this.closeSnapshot(snapshot);
     }
     this.#commits.abort();
-    await this.#background.settle();
     await closeEnvironment(this.#environment);
+    await this.#background.settle();
   }
 }
 

@@ -4,7 +4,6 @@
 // Reads share LMDB's read transaction for the current event loop iteration, which only this store's commits renew.
 // `read` and `transact` are synchronous and never nest, so each `read` sees one snapshot.
 
-import { join } from "node:path";
 import { assert, KvorumError, successorOf } from "@kvorum/base";
 import type { StateReader, StateTable, StateWriter } from "@kvorum/kv";
 import {
@@ -18,7 +17,6 @@ import {
 import { realTime } from "@kvorum/runtime";
 import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { diskErrorFrom } from "../disk/disk-error.ts";
-import { syncFileNow } from "../disk/synced-file.ts";
 import {
   FROZEN_BYTES_MAX,
   JOINED_MS_MAX,
@@ -33,7 +31,6 @@ import { snapshotRows } from "../snapshot-rows.ts";
 import { assertStateKey, assertSynchronous, StateGuard } from "../state-guard.ts";
 import { StoreStatus } from "../store-status.ts";
 import { Checkpoints } from "./checkpoints.ts";
-import { DATA_FILE } from "./data-file.ts";
 import { forAllRows, type ReadRows } from "./scrub.ts";
 import type { StateDirectories } from "./state-directories.ts";
 import { StateEnvironment } from "./state-environment.ts";
@@ -116,9 +113,10 @@ export class LmdbStateStore implements StateStore {
    * @throws KvorumError disk_full, disk_failed — an operating system error
    */
   static async open(directories: StateDirectories, capacity: DirectoryCapacity): Promise<LmdbStateStore> {
-    const directory = directories.stateDirectory;
+    const { stateDirectory: directory, assertHeld } = directories;
     const status = new StoreStatus(`state store of ${directory}`);
-    const environment = await StateEnvironment.open({ directory, capacity, onCorrupt: (error) => status.fail(error) });
+    const onCorrupt = (error: KvorumError): void => void status.fail(error);
+    const environment = await StateEnvironment.open({ directory, capacity, onCorrupt, assertHeld });
     return new LmdbStateStore(directories, environment, capacity, status);
   }
 
@@ -182,9 +180,8 @@ export class LmdbStateStore implements StateStore {
     return this.#guard.run("reading", () => {
       this.#commit();
       if (this.#environment.isHeld) {
-        throw outOfSpace(
-          `open a snapshot of ${this.#environment.directory}: not enough free space for its last changes`,
-        );
+        const { directory } = this.#environment;
+        throw outOfSpace(`open a snapshot of ${directory}: not enough free space for its last changes`);
       }
       if (this.#environment.snapshotCount >= STATE_SNAPSHOTS_MAX) {
         throw new KvorumError("resource_exhausted", `open a snapshot: ${STATE_SNAPSHOTS_MAX} are open already`, {
@@ -223,10 +220,22 @@ export class LmdbStateStore implements StateStore {
     return this.#maintenance.step();
   }
 
-  /** Flushes committed changes, for a process that is exiting. @throws if the store has failed or the flush fails */
-  flushSync(): void {
-    this.#status.assertUsable();
-    syncFileNow(join(this.#environment.directory, DATA_FILE));
+  /** Abandons a checkpoint or a rewrite in flight. @throws if the store has failed or its flush fails */
+  closeNow(): void {
+    this.#maintenance.stop();
+    this.capacity.leave();
+    try {
+      this.#status.assertUsable();
+      this.#environment.flushNow();
+      this.#rewrite?.target.flushNow(); // state.json may name it already
+    } catch (error) {
+      throw this.#fail(error, "flush the state");
+    } finally {
+      this.#status.close();
+      for (const environment of [this.#environment, this.#rewrite?.target, ...this.#retired]) {
+        void environment?.close();
+      }
+    }
   }
 
   close(): Promise<void> {
@@ -257,7 +266,8 @@ export class LmdbStateStore implements StateStore {
   async #createEnvironment(): Promise<StateEnvironment> {
     const directory = await this.#directories.create("state");
     const onCorrupt = (error: KvorumError): void => void this.#status.fail(error);
-    return await StateEnvironment.open({ directory, capacity: this.capacity, onCorrupt });
+    const { assertHeld } = this.#directories;
+    return await StateEnvironment.open({ directory, capacity: this.capacity, onCorrupt, assertHeld });
   }
 
   async #takeCheckpoint(): Promise<void> {
@@ -473,16 +483,8 @@ export class LmdbStateStore implements StateStore {
     this.#maintenance.stop();
     this.capacity.leave();
     await Promise.allSettled([this.#directoryWork, this.#install?.abort()]); // their callers get their errors
-    try {
-      this.#status.assertUsable();
-      await this.#environment.settle();
-      this.flushSync();
-    } catch (error) {
-      throw this.#fail(error, "flush the state");
-    } finally {
-      this.#status.close();
-      await Promise.all([this.#environment, ...this.#retired].map((environment) => environment.close()));
-    }
+    await this.#environment.settle();
+    this.closeNow();
   }
 }
 

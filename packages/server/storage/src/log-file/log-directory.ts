@@ -1,11 +1,15 @@
 // File access for the log store. Unflushed writes are in the page cache: they survive a killed process, but a power
 // failure may lose any part.
 import { closeSync, fstatSync, ftruncateSync, mkdirSync, openSync, readdirSync, readSync, writevSync } from "node:fs";
-import { rm } from "node:fs/promises";
+import { unlink } from "node:fs/promises";
 import { join } from "node:path";
-import { KvorumError } from "@kvorum/base";
+import { codeOf, KvorumError } from "@kvorum/base";
 import { syncDirectory } from "@kvorum/runtime/platform";
+import type { AssertHeld } from "../disk/synced-file.ts";
 import { type Flush, flushOnThread } from "./flush.ts";
+
+/** Replaces a closed descriptor, so that an abandoned write fails. The number itself may belong to another file by then. */
+const CLOSED = -1;
 
 export interface LogFile {
   readonly sizeBytes: number;
@@ -32,9 +36,13 @@ export interface LogDirectory {
 }
 
 /** Creates the directory if it is missing. */
-export function openLogDirectory(directory: string, flush: Flush = flushOnThread): LogDirectory {
+export function openLogDirectory(
+  directory: string,
+  flush: Flush = flushOnThread,
+  assertHeld?: AssertHeld,
+): LogDirectory {
   mkdirSync(directory, { recursive: true });
-  return directoryOf(directory, "r+", flush);
+  return directoryOf(directory, "r+", flush, assertHeld);
 }
 
 /** Opens the directory read-only. */
@@ -42,19 +50,27 @@ export function openLogDirectoryReadOnly(directory: string): LogDirectory {
   return directoryOf(directory, "r", flushOnThread);
 }
 
-function directoryOf(directory: string, flags: "r" | "r+", flush: Flush): LogDirectory {
+function directoryOf(directory: string, flags: "r" | "r+", flush: Flush, assertHeld?: AssertHeld): LogDirectory {
   return {
     names: () => readdirSync(directory).sort(),
     open: (name) => new DiskFile(join(directory, name), flags, flush),
-    create: (name) => new DiskFile(join(directory, name), "wx+", flush),
-    remove: (name) => rm(join(directory, name), { force: true }),
+    create: (name) => {
+      assertHeld?.();
+      return new DiskFile(join(directory, name), "wx+", flush);
+    },
+    remove: async (name) => {
+      assertHeld?.();
+      await unlink(join(directory, name)).catch(
+        (error: unknown) => codeOf(error) === "ENOENT" || Promise.reject(error),
+      );
+    },
     flushNames: () => syncDirectory(directory),
   };
 }
 
 class DiskFile implements LogFile {
   readonly #path: string;
-  readonly #descriptor: number;
+  #descriptor: number;
   readonly #flush: Flush;
   #sizeBytes: number;
 
@@ -102,7 +118,10 @@ class DiskFile implements LogFile {
   }
 
   close(): void {
-    closeSync(this.#descriptor);
+    if (this.#descriptor !== CLOSED) {
+      closeSync(this.#descriptor);
+      this.#descriptor = CLOSED;
+    }
   }
 
   #writeRest(offset: number, rest: Uint8Array): void {

@@ -184,6 +184,25 @@ export class FileLogStore implements LogStore {
     return this.#closing;
   }
 
+  /** Like `close`, but a write in flight is abandoned, and the next open recovers the log as after a kill. Never throws. */
+  closeNow(): void {
+    try {
+      this.#status.assertUsable();
+      if (!this.#isAppending && !this.#isDropping && this.#tailCopies !== undefined) {
+        const { file, mark } = this.#contents.lastSegment;
+        const { body } = encodeLogChange({}, []);
+        this.#tailCopies.append([groupHeader(mark, this.#nextNumber, body), body], { inPlace: true });
+        this.#tailCopies.writeSlot();
+        file.flush().catch(() => {});
+        file.truncate(this.#nextOffset + GROUP_HEADER_BYTES + body.length);
+      }
+    } catch {
+      // Every acknowledged group is durable without the closing one.
+    }
+    this.#status.close();
+    closeFiles(this.#contents);
+  }
+
   /**
    * Flushes the complete groups that a killed process wrote, since they become part of the log, and discards a torn
    * tail.

@@ -4,9 +4,9 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import { rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { LogIndex } from "@kvorum/base";
-import type { LogStore } from "@kvorum/replica";
 import { syncDirectory } from "@kvorum/runtime/platform";
 import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
+import type { AssertHeld } from "../disk/synced-file.ts";
 import { MOVED_BYTES } from "../limits.ts";
 import { openOldLog } from "../lmdb/old-log.ts";
 import type { Flush } from "./flush.ts";
@@ -38,18 +38,18 @@ export async function openLog(
   directory: string,
   shutOut: () => Promise<void>,
   flush?: Flush,
-  capacity?: DirectoryCapacity,
-): Promise<LogStore> {
+  { capacity, assertHeld }: { readonly capacity?: DirectoryCapacity; readonly assertHeld?: AssertHeld } = {},
+): Promise<FileLogStore> {
   const files = logFilesIn(directory);
   const isInLmdb = !existsSync(files) && existsSync(join(directory, "data.mdb"));
   await (isInLmdb ? moveLog(directory, files, shutOut) : shutOut());
   for (const name of LMDB_FILES) {
     await rm(join(directory, name), { force: true });
   }
-  return await FileLogStore.open(openLogDirectory(files, flush), {
+  return await FileLogStore.open(openLogDirectory(files, flush, assertHeld), {
     directory,
     capacity,
-    newest: { recorded: findRecorded(directory) ?? 0, record: (number) => recordNewestFile(files, number) },
+    newest: { recorded: findRecorded(directory) ?? 0, record: (number) => recordNewestFile(files, number, assertHeld) },
   });
 }
 
@@ -78,7 +78,8 @@ async function moveLog(directory: string, files: string, shutOut: () => Promise<
  * free space.
  * Precondition: the file and its name are durable.
  */
-async function recordNewestFile(filesDirectory: string, groupNumber: number): Promise<void> {
+async function recordNewestFile(filesDirectory: string, groupNumber: number, assertHeld?: AssertHeld): Promise<void> {
+  assertHeld?.();
   const directory = dirname(filesDirectory);
   const recorded = findRecorded(directory);
   if (recorded !== groupNumber) {
