@@ -160,7 +160,7 @@ export const ERROR_CODES = {
     retryable: false,
     exitCode: 2,
     when: "a data directory belongs to another datacenter, cluster or program, or holds an unfinished restore; or nodes or an archive have different histories",
-    remedy: "point --data at this datacenter's own directory",
+    remedy: "point --data at this datacenter's own directory; for an embedded store, follow the message",
   },
   data_locked: {
     retryable: false,

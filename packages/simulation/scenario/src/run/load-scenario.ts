@@ -44,12 +44,25 @@ export type ScriptWorkload<App, Workload = NonNullable<ScenarioInput["workloads"
   ? Omit<Workload, "run"> & { readonly run: WorkloadFunction<App> }
   : Workload;
 
+/**
+ * What a function gets as `app`. A module without exports is taken to call Deno.serve. Within a call such as `regions.map(…)`,
+ * TypeScript has not inferred `App` yet, so it is unchecked there.
+ */
+// biome-ignore lint/suspicious/noExplicitAny: `never` would reject every use
+export type ScriptApp<App, Unchecked = any> = [App] extends [never]
+  ? Unchecked
+  : App extends object
+    ? [keyof App] extends [never]
+      ? App & { fetch(request: Request): Promise<Response> }
+      : App
+    : App;
+
 /** The settings of a script. `App` is what its `application` imports. */
 export type ScriptInput<App> = Omit<ScenarioInput, "application" | "setup" | "teardown" | "workloads"> & {
   readonly application?: (() => Promise<App>) | undefined;
   readonly setup?: ScriptHook<NoInfer<App>> | undefined;
   readonly teardown?: ScriptHook<NoInfer<App>> | undefined;
-  readonly workloads?: readonly ScriptWorkload<NoInfer<App>>[] | undefined;
+  readonly workloads?: readonly ScriptWorkload<ScriptApp<NoInfer<App>>>[] | undefined;
 };
 
 /**
