@@ -111,6 +111,27 @@ test("runbook: a lost disk is replaced by an empty one, and a restored one in it
   expect(await read(cluster, "c", "order")).toBe("shipped");
 });
 
+test("runbook: the only voter refuses writes without its directory, and a backup saves its data", async () => {
+  await using cluster = await start({ "us-east4": ["a"] });
+  const logged = cluster.untilLogged("a", /data_directory_lost/);
+  rmSync(cluster.path("data", "a"), { recursive: true });
+  await logged;
+  expect((await request(cluster, "a", "/readyz")).status).toBe(503);
+  expect((await run(cluster, "set", '["order"]', "1")).exitCode).not.toBe(0);
+  expect(await pollStatus(cluster)).toContain("its data directory was deleted");
+  expect(await run(cluster, "doctor")).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining("kvorum backup last-copy.backup --datacenter a"),
+  });
+
+  await cluster.json("backup", "last-copy.backup", "--datacenter", "a");
+  await cluster.json("restore", "last-copy.backup", "--data", "restored");
+  await cluster.stopNode("a");
+  renameSync(cluster.path("restored", "a", "data"), cluster.path("data", "a"));
+  await cluster.startNode("a", NO_BOOTSTRAP);
+  expect(await read(cluster, "a", "order")).toBe("paid");
+});
+
 test("runbook: after two voters lose their disks, a failover keeps a write that only a learner has", async () => {
   await using cluster = await start({ "us-east4": US, "europe-west3": ["eu"] });
   await cluster.stopNode("c");

@@ -52,6 +52,8 @@ function datacenterDocument({
     conflicts: node?.conflicts ?? null,
     isRecovering: node?.isRecovering ?? null,
     isDiskFull: node?.isDiskFull ?? null,
+    isDirectoryLost: node?.isDirectoryLost ?? null,
+    whyUnreadable: node?.whyUnreadable ?? null,
     refusal: refusal ?? null,
     adversaryBoundMs: node?.adversaryBoundMs ?? null,
   };

@@ -117,7 +117,7 @@ function formatRow(
     const nonVoter = status.configuration.learners.includes(datacenter) ? "learner" : "not a member,";
     return [datacenter, `${learner ? nonVoter : "voter"} ${state}`, "", "", "", "", "", ""];
   }
-  if (node.diverged !== null || node.removal !== null) {
+  if (node.diverged !== null || node.removal !== null || node.isDirectoryLost) {
     // Such a node follows no leader, so it has neither a lag nor an age.
     return [
       datacenter,

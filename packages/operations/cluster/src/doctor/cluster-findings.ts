@@ -288,6 +288,9 @@ function findUnlistedAdvice({ statuses, datacenters }: Answers): string | undefi
 function electionAdvice({ situation }: Answers): string {
   const advice = "unless an election is in progress, check the links between the voters";
   const nodes = situation.status.datacenters.flatMap(({ node }) => node ?? []);
+  if (nodes.some(({ isDirectoryLost }) => isDirectoryLost)) {
+    return 'follow the finding "disks"';
+  }
   if (findCopyProblem(nodes, situation) !== null) {
     return 'follow the finding "history"';
   }
