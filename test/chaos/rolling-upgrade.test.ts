@@ -12,7 +12,7 @@ import { NodeProcess } from "../support/node-process.ts";
 
 /** The last release, one whose log lacks the lease, one whose log lacks the regions, and one that does not negotiate the peer protocol. */
 const RELEASES = [
-  { commit: "735264e", protocolVersion: 5, options: { tags: ["full"] } },
+  { commit: "51b9769", protocolVersion: 5, options: { tags: ["full"] } },
   { commit: "3c95083", protocolVersion: 4, options: {} },
   { commit: "17739d4", protocolVersion: 3, options: { tags: ["full"] } },
   {

@@ -94,7 +94,10 @@ async function openStore(directory: string): ReturnType<typeof import("./embedde
     const { code, message, details } = KvorumError.from(cause);
     // The further lines are advice for applications, which begins with a backup.
     throw code === "data_locked"
-      ? new KvorumError(code, message.replace(/\n.*/s, ""), { details, remedy: "stop the program that has the store open" })
+      ? new KvorumError(code, message.replace(/\n.*/s, ""), {
+          details,
+          remedy: "stop the program that has the store open",
+        })
       : cause;
   });
 }

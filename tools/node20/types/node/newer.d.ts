@@ -18,12 +18,12 @@ declare module "module" {
     context: Context,
     next: (name: string, context?: Partial<Context>) => Result,
   ) => Result;
-  const registerHooks:
-    | ((hooks: {
-        resolve?: SyncHook<ResolveHookContext, ResolveFnOutput>;
-        load?: SyncHook<LoadHookContext, LoadFnOutput>;
-      }) => { deregister(): void })
-    | undefined;
+  type ResolveHookSync = SyncHook<ResolveHookContext, ResolveFnOutput>;
+  type LoadHookSync = SyncHook<LoadHookContext, LoadFnOutput>;
+  interface ModuleHooks {
+    deregister(): void;
+  }
+  const registerHooks: ((hooks: { resolve?: ResolveHookSync; load?: LoadHookSync }) => ModuleHooks) | undefined;
   /** Only for a hook of `registerHooks`, which is newer. */
   function stripTypeScriptTypes(source: string): string;
 }

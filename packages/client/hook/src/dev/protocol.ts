@@ -2,6 +2,7 @@
 
 import type { CallEvent, Origin, RequestEvent } from "@kvorum/profile";
 import type { ClientAccess } from "@kvorum/protocol/client";
+import type { Store } from "../host/stores.ts";
 import type { Recording, SavedChange, SavedFetch, SavedHttp } from "./recording.ts";
 
 /** Written into the preload, because a Deno program may lack permission to read the environment. */
@@ -49,11 +50,7 @@ export interface ListeningMessage {
   readonly isForBrowser: boolean;
 }
 
-export type Store =
-  | { readonly kind: "default" }
-  | { readonly kind: "memory" }
-  | { readonly kind: "path"; readonly absolutePath: string }
-  | { readonly kind: "url"; readonly url: string };
+export type { Store };
 
 export interface BroadcastMessage {
   readonly kind: "broadcast";

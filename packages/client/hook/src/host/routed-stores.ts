@@ -2,12 +2,11 @@
 import { createHash } from "node:crypto";
 import { resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import type { Store } from "../dev/protocol.ts";
 import { Kv as DenoKv } from "../kv.ts";
 import { replaceProperties } from "./replace-properties.ts";
 import { RoutedBackend } from "./routed-backend.ts";
 import { HandleRouter, type Route } from "./router.ts";
-import { hostStores, type StoreHost } from "./stores.ts";
+import { hostStores, type Store, type StoreHost } from "./stores.ts";
 
 const NATIVE_METHODS = ["get", "getMany", "list", "set", "delete", "atomic", "enqueue", "watch", "listenQueue"];
 

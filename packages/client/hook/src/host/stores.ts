@@ -2,9 +2,14 @@
 import { resolve } from "node:path";
 import { type KvParts, KvU64, redirectStores, type StoreTarget } from "@kvorum/sdk";
 import { AtomicOperation } from "../atomic-operation.ts";
-import type { Store } from "../dev/protocol.ts";
 import { createDenoKv, Kv, type KvBackend } from "../kv.ts";
 import { KvListIterator } from "../kv-list-iterator.ts";
+
+export type Store =
+  | { readonly kind: "default" }
+  | { readonly kind: "memory" }
+  | { readonly kind: "path"; readonly absolutePath: string }
+  | { readonly kind: "url"; readonly url: string };
 
 /** `deno`: Deno.openKv and @deno/kv. `local` and `address`: kvorum's openKv, without and with the address of a cluster. */
 type Entry = "deno" | "local" | "address";

@@ -28,7 +28,7 @@ export function registerDenoHooks(): void {
     return;
   }
   isRegistered = true;
-  module.registerHooks({
+  module.registerHooks?.({
     resolve(specifier, context, next) {
       const { parentURL = "", conditions } = context;
       const isOwn = parentURL.startsWith(KVORUM_SOURCES) || parentURL.startsWith(CLONE_LIBRARIES);

@@ -101,7 +101,7 @@ export async function addCompilerFor(thrown: unknown): Promise<boolean> {
   process.setSourceMapsEnabled(true);
   (await import("tsx/esm/api")).register();
   // No load hook: in Node 22 it would reject the CommonJS modules that tsx passes on.
-  hooks = module.registerHooks({ resolve });
+  hooks = module.registerHooks?.({ resolve });
   return true;
 }
 

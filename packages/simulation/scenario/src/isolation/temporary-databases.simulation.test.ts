@@ -31,7 +31,7 @@ async function namesAfterAnotherRun(cluster: Cluster): Promise<readonly string[]
   return (await kv.listDatabases()).map(({ name }) => name).filter((name) => name !== "");
 }
 
-function sleep({ clock }: Cluster, durationMs: number): Promise<void> {
+function advance({ clock }: Cluster, durationMs: number): Promise<void> {
   return clock.sleepUntil(clock.nowMs() + durationMs, new AbortController().signal);
 }
 
@@ -59,7 +59,7 @@ test("temporary databases: those of another machine's run survive an outage of t
   await kv.set(["owner"], IN_CONTAINER);
   const faults = cluster.faultControls();
   await faults.kill?.(faults.datacenters);
-  await sleep(cluster, 600_000);
+  await advance(cluster, 600_000);
   await faults.restart?.(faults.datacenters, { stopFirst: false });
   expect(await namesAfterAnotherRun(cluster)).toEqual([database]);
   expect(await databases.wasDropped()).toBe(false);
