@@ -96,9 +96,9 @@ describe.for(RUNTIMES)("on %s", (runtime) => {
     using project = projectOn(runtime, {
       "app.ts": `import { execFile } from "node:child_process";
         const kv = await Deno.openKv();
-        const cell = new Int32Array(new SharedArrayBuffer(4)); setInterval(() => Atomics.notify(cell, 0), 97);
+        let shared; const cell = new Int32Array(new SharedArrayBuffer(4)); setInterval(() => Atomics.notify(cell, 0), 997);
         export async function unknown() {
-          await Atomics.waitAsync(cell, 0, 0).value;
+          await (shared ??= Atomics.waitAsync(cell, 0, 0).value.then(() => (shared = null)));
           await kv.set(["a"], 1);
         }
         export async function fallback() {
@@ -182,12 +182,13 @@ describe.for(RUNTIMES)("on %s", (runtime) => {
   });
 
   test.for([
-    ['throw new Error("set API_KEY");', /did not start in us-east4: app\.ts:4: set API_KEY/],
+    ['throw new Error("set API_KEY");', /did not start in us-east4: lib\/app\.ts:4: set API_KEY/],
     ["process.exit(0);", /app\.ts:4: the application exited with code 0/],
     ['import "missing";', /app\.ts:4: .*missing/],
   ] as const)("a copy that does not start is named with its line: %s", async ([line, message]) => {
     using project = projectOn(runtime, {
-      "app.ts": `interface A {\n}\nexport {};\n${line}`,
+      "app.ts": 'import "./lib/app.ts";',
+      "lib/app.ts": `interface A {\n}\nexport {};\n${line}`,
       "load.ts": script(APPLICATION),
     });
     const { exitCode, stderr } = await kvorum(project, "run", "load.ts", "--on", "sim");

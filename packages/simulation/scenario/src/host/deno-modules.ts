@@ -12,15 +12,32 @@ export const QUERY: RegExp = /[?&](?:import|copy)=\d+$/;
 /** The package has bundled those that are ES modules. */
 const CLONE_LIBRARIES = new URL(`${KVORUM_SOURCES}../node_modules/`).href;
 const REQUIRED = "kvorum-require:";
+const ANALYZED = "data:text/javascript,/*analyzed*/";
 const BARE = /^(?![./]|[\w+-]+:)/;
 
 /** Modules that Deno has not seen when it analyzed their importer. */
 const redirected = new Set<string>();
+const unmapped: string[] = [];
 let isRegistered = false;
 
 /** The URL of an ES module with the exports that require() gives when the module is first imported. */
 export function requiredUrl(id: string): string {
   return `${REQUIRED}${encodeURIComponent(id)}`;
+}
+
+/**
+ * Deno finds a module's source map only under a URL that it has analyzed, and under hooks it analyzes only what an import() reaches
+ * without them. So this imports a module that names the URL, and that is loaded as an empty one. Call it when the URL is resolved:
+ * Deno analyzes in the order of the requests, so that the module cannot run before.
+ */
+export function requestSourceMap(url: string): void {
+  if (unmapped.push(url) === 1) {
+    queueMicrotask(() => {
+      const imports = unmapped.splice(0).map((it) => `import ${JSON.stringify(it)};`);
+      // The module's own import reports its errors.
+      import(`${ANALYZED}${encodeURIComponent(imports.join(""))}`).catch(() => {});
+    });
+  }
 }
 
 export function registerDenoHooks(): void {
@@ -49,6 +66,9 @@ export function registerDenoHooks(): void {
           source: reexport(decodeURIComponent(url.slice(REQUIRED.length))),
           shortCircuit: true,
         };
+      }
+      if (url.startsWith(ANALYZED)) {
+        return { format: "module", source: "", shortCircuit: true };
       }
       if (url.startsWith("data:text/javascript,")) {
         return { format: "module", source: decodeURIComponent(url.slice(url.indexOf(",") + 1)), shortCircuit: true };

@@ -8,7 +8,7 @@ import { codeOf } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
 import { isApplicationSite } from "@kvorum/sdk";
 import { outsideScript, scriptContext } from "./context.ts";
-import { KVORUM_SOURCES, QUERY, registerDenoHooks, requiredUrl } from "./deno-modules.ts";
+import { KVORUM_SOURCES, QUERY, registerDenoHooks, requestSourceMap, requiredUrl } from "./deno-modules.ts";
 import { IMPORT_ITERATIONS } from "./limits.ts";
 
 const IS_DENO = "deno" in process.versions;
@@ -173,6 +173,9 @@ const resolve: ResolveHookSync = (specifier, context, next) => {
   requested.add(`import ${JSON.stringify(url)} with ${JSON.stringify(attributes)};`);
   if (!/^(?:file|https?):/.test(url) || url.startsWith(KVORUM_SOURCES)) {
     return url === found.url ? found : { url };
+  }
+  if (IS_DENO && url !== found.url && !queriesByUrl.has(url) && attributes.type === undefined) {
+    outsideScript(() => requestSourceMap(url));
   }
   queriesByUrl.set(url, isUsers(found.url) ? query : undefined);
   return withFormat({ ...found, url });

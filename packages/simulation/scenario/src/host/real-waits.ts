@@ -84,18 +84,23 @@ export class RealWaits implements RealWorkTracker {
     if (this.#run === undefined || this.#isInStep || task === undefined) {
       return;
     }
-    // Deno settles the import() of a module with a top-level await just after the step that ends it. No time has passed then.
-    if (this.#resumedAtMs.get(task) !== this.#run.clock.nowMs() || this.#untracked.has(task)) {
-      const known = this.#untracked.get(task);
+    const nowMs = this.#run.clock.nowMs();
+    const known = this.#untracked.get(task);
+    // No time has passed if the task last ran at this instant. So it is with the import() of a module that has a top-level await,
+    // which Deno settles just after the step that ends the module.
+    if (this.#resumedAtMs.get(task) !== nowMs || known !== undefined) {
       const text = known?.text ?? "it waited for something outside the cluster";
       this.#report(task, { place: known?.place ?? findPlace(), text });
     }
-    // What follows belongs to the same wait.
-    this.#isInStep = true;
-    realTime.nextTick?.(() => {
-      this.#isInStep = false;
-    });
-    void this.resume();
+    void this.resume(task);
+    this.markRunning(task);
+  }
+
+  /** Also call it when a task begins within the code of another one, whose wait is not its own. */
+  markRunning(task: Task): void {
+    if (this.#run !== undefined) {
+      this.#resumedAtMs.set(task, this.#run.clock.nowMs());
+    }
   }
 
   /** Call it when virtual time ends a wait of the task, as a timeout does. Its real work has then had no time to end. */
@@ -132,8 +137,8 @@ export class RealWaits implements RealWorkTracker {
         realTime.setImmediate(() => {});
         realTime.setImmediate(() => {
           this.#isInStep = true;
-          if (task !== undefined && this.#run !== undefined) {
-            this.#resumedAtMs.set(task, this.#run.clock.nowMs());
+          if (task !== undefined) {
+            this.markRunning(task);
           }
           deliver();
         });

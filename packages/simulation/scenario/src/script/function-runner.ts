@@ -92,7 +92,7 @@ export class FunctionRunner implements FunctionPort {
         host.waits?.checkOvertaken(task);
       }
       this.#running.delete(end);
-      if (exception !== null) {
+      if (exception !== null && !(exception === OVERDUE && operation.outcome === "failed")) {
         this.#fail(record, operation, exception);
       }
       resolve();
@@ -126,7 +126,7 @@ export class FunctionRunner implements FunctionPort {
       }
     };
     this.#running.add(end);
-    await host.waits?.resume();
+    await host.waits?.resume(task);
     host
       .run(task, async () => await requirePromise(work(copy?.exports)), copy)
       .finally(() => host.waits?.check(task, () => `the end of ${record.name}`))

@@ -147,6 +147,7 @@ async function measure<T>(
   const outer = task.calls instanceof Measurement ? playTask.calls : task.calls;
   const measurement = new Measurement({ region, kind, intendedAtMs: clock.nowMs() }, outer);
   const own: Task = { ...task, calls: measurement, discard: () => measurement.cancel() };
+  host.waits?.markRunning(own);
   let result: T | null = null;
   let code: ErrorCode | null = null;
   try {
