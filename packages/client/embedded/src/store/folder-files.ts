@@ -13,7 +13,7 @@ import {
 import { LOCAL_DATACENTER } from "./local-replica.ts";
 import { PointerFile } from "./pointer-file.ts";
 import type { StoreFiles } from "./shared-replica.ts";
-import { errorWithRemedy, storeInUse } from "./store-errors.ts";
+import { errorWithRemedy, explainDenial, storeInUse } from "./store-errors.ts";
 
 /** Marks a directory as embedded, so that it is never used as a cluster's datacenter, or vice versa. */
 export const STORE_IDENTITY: DataIdentity = { cluster: "embedded", datacenter: LOCAL_DATACENTER };
@@ -41,7 +41,9 @@ export class FolderFiles implements StoreFiles {
     } catch (thrown) {
       this.close();
       const error = diskErrorFrom(thrown, { attempt: "open the store", directory });
-      throw error.code === "data_locked" ? storeInUse(PointerFile.find(directory)?.path ?? directory, error) : error;
+      throw error.code === "data_locked"
+        ? storeInUse(PointerFile.find(directory)?.path ?? directory, error)
+        : explainDenial(directory.replace(/\.kvorum[\\/][0-9a-f]{16}$/, ""), error);
     }
   }
 

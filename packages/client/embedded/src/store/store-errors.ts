@@ -1,10 +1,19 @@
 // The errors of a store's life cycle. Their messages include the remedy, because runtimes and test runners print only the message.
-import { type ErrorCode, KvorumError } from "@kvorum/base";
+import { codeOf, type ErrorCode, KvorumError } from "@kvorum/base";
 
 const ONE_NODE_TOPOLOGY = "{ extends: local, regions: [{ region: local, datacenters: [local-a] }] }";
 
 export function errorWithRemedy(code: ErrorCode, found: string, remedy: string): KvorumError {
   return new KvorumError(code, `${found}; ${remedy}`, { remedy });
+}
+
+/** Any other error is returned as it is. */
+export function explainDenial(path: string, error: KvorumError): KvorumError {
+  const { code, message, cause, remedy } = error;
+  const advice = `this user needs to read and write ${path}, and everything in it or in ${path}.kvorum`;
+  return ["EACCES", "EPERM"].includes(String(codeOf(cause)))
+    ? new KvorumError(code, `${message}; ${advice}`, { cause, remedy })
+    : error;
 }
 
 /** @param cause the data_locked of the store's directory */

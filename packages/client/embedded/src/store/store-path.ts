@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, realpathSync, statSync } from "node:fs";
 import { format, parse } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { followPointer } from "./pointer-file.ts";
+import { explainDenial } from "./store-errors.ts";
 
 /**
  * The directory of the store at `path`. Where there is none yet, the file is created. Concurrent calls agree on the result.
@@ -40,8 +41,11 @@ function withoutTrailingSlash(path: string): string {
 function pathErrorFrom(cause: unknown, path: string): KvorumError {
   return cause instanceof KvorumError
     ? cause
-    : new KvorumError("disk_failed", `open ${path}: ${KvorumError.from(cause).message}`, {
-        cause,
-        remedy: "open a path in a writable directory with free space",
-      });
+    : explainDenial(
+        path,
+        new KvorumError("disk_failed", `open ${path}: ${KvorumError.from(cause).message}`, {
+          cause,
+          remedy: "open a path in a writable directory with free space",
+        }),
+      );
 }

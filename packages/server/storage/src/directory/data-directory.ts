@@ -10,7 +10,7 @@
 //   branches/       the LMDB environment of quarantined branches, once there is one
 
 import { existsSync } from "node:fs";
-import { access, constants, mkdir } from "node:fs/promises";
+import { access, constants, mkdir, mkdtemp, rmdir } from "node:fs/promises";
 import { join } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { isThisBoot, syncDirectory } from "@kvorum/runtime/platform";
@@ -51,7 +51,10 @@ export interface DataDirectory {
 export async function openDataDirectory(directory: string, identity: DataIdentity): Promise<DataDirectory> {
   try {
     await mkdir(directory, { recursive: true });
-    await access(directory, constants.R_OK | constants.W_OK | constants.X_OK);
+    await access(directory, constants.R_OK | constants.W_OK | constants.X_OK).catch(async (denial: unknown) =>
+      // Deno only compares the mode with the owner, and so refuses root. A real write decides there.
+      "deno" in process.versions ? await rmdir(await mkdtemp(join(directory, "probe-"))) : Promise.reject(denial),
+    );
     await checkIdentity(directory, identity);
     if (diskSpaceOf(directory).freeBytes < BALLAST_STEP_BYTES / 2) {
       new Ballast(directory).release(BALLAST_STEP_BYTES);
