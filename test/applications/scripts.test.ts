@@ -231,7 +231,7 @@ test("a Deno workspace runs on processes, with the lag of its links, and Ctrl-C 
 });
 
 test.for([
-  ["sweep", "load.ts", "--vary", "workloads.0.ratePerSecond=1,2", "--seeds", "1..2"],
+  ["sweep", "load.ts", "--vary", "workloads.0.ratePerSecond=1,2", "--seeds", "1..2", "--strict"],
   ["fidelity", "load.ts"],
 ])("%s runs a Deno workspace", async (words) => {
   using project = new Project(WORKSPACE);
@@ -291,4 +291,16 @@ test("no seed inherits the state that another left in a package", async () => {
   });
   const seeds = availableParallelism() + 1;
   expect((await run(project, ["--on", "sim", "--seeds", `1..${seeds}`])).logged).toEqual(Array(seeds).fill(1));
+});
+
+test("a failed teardown leads the report and fails a strict sweep, and a handled call keeps its error code", async () => {
+  using project = projectOn("node", {
+    "load.ts": script(`workloads: [work("call", ASIA, (kv) => kv.get(["a"], { timeoutMs: 50 }).catch(() => {}))],
+      teardown: () => Promise.reject(new Error("stock"))`),
+  });
+  const { stdout } = await kvorum(project, "run", "load.ts", "--on", "sim");
+  expect(stdout).toMatch(/^The script's teardown failed/);
+  expect(stdout).toContain("4 calls failed (deadline_exceeded 4)");
+  const sweep = await kvorum(project, "sweep", "load.ts", "--vary", "duration=1s,2s", "--seeds", "1..1", "--strict");
+  expect([sweep.exitCode, sweep.stdout]).toEqual([1, expect.stringContaining("teardown")]);
 });

@@ -39,7 +39,7 @@ export interface SweepOptions extends SweepQuestion, OutputOptions {
 /** The fewest seeds that give both a majority and a usable confidence interval. A live run takes too long to repeat by default. */
 const DEFAULT_SEEDS = { sim: 3, live: 1 };
 
-/** Failed expectations are a result, not an error: the exit code is 1 only when the sweep was interrupted. */
+/** Failed expectations are a result, not an error: the exit code is 1 only when the sweep was interrupted, or is a strict grid. */
 export async function runSweepCommand(context: CliContext, name: string, options: SweepOptions): Promise<void> {
   await runInterruptible(context, options, async (interruption) => {
     const file = findScenario(context.directory, name);
@@ -87,7 +87,10 @@ export async function runSweepCommand(context: CliContext, name: string, options
       await conclude(STOPPED); // a run that fails does not lose the finished points either
       throw error;
     });
-    return describe(context, await conclude(outcome), out);
+    const sweep = await conclude(outcome);
+    const isGate = shared.isStrict && plan.kind === "grid" && placement === undefined;
+    const hasFailed = isGate && sweep.points.some(({ verdict }) => verdict === "failed");
+    return { ...describe(context, sweep, out), ...(hasFailed && { exitCode: 1 as const }) };
   });
 }
 

@@ -43,6 +43,7 @@ export function answerOf(report: Report, { isComplete }: { readonly isComplete: 
   const leading = [
     ...unexplainedLoss(report, episodes),
     ...described.filter(({ episode }) => hasLoss(episode)),
+    ...failedHookParagraphs(report),
     ...failedFunctionsParagraphs(report),
     // Expectations that differ only in their bound have the same result.
     ...[...new Map((report.timesAbove ?? []).map((row) => [JSON.stringify(row), row])).values()]
@@ -81,6 +82,13 @@ function latencySentences(report: Report, episodes: readonly Episode[], cite: Ci
 /** False if only a part of a region was behind. */
 function affectsClients({ outages, failures, slowdowns, backlogs, overloads }: Episode): boolean {
   return outages.length + failures.length + slowdowns.length + backlogs.length + overloads.length > 0;
+}
+
+/** A teardown asserts what must be true of the data, so its failure is worse than that of an operation. */
+function failedHookParagraphs({ checks }: Report): readonly Paragraph[] {
+  return ["setup", "teardown"]
+    .filter((hook) => checks.some(({ name, ok }) => name === `script: ${hook}` && !ok))
+    .map((hook) => ({ headline: `The script's ${hook} failed; its check has the cause.`, detail: "", results: [] }));
 }
 
 /** A loss without a forced failover has no time, since the run finds it only at its end. */

@@ -59,6 +59,8 @@ const metricFields = {
       succeeded: countOf,
       failed: countOf,
       errors: z.record(z.string(), countOf).readonly(),
+      /** The failed calls within functions, by code. A function may handle such a failure. Absent if there was none. */
+      callErrors: z.record(z.string(), countOf).readonly().optional(),
       /** A latency's percentiles include these operations and calls, and its `count` does not. Absent if none failed. */
       failedByMetric: z.record(z.string(), countOf).readonly().optional(),
     })

@@ -123,8 +123,12 @@ export function leaveUnchecked(check: Check, reason: string): Check {
 }
 
 /** A check that examined nothing is inconclusive. */
-export function requireExamined(count: number, check: Check): Check {
-  return check.ok && count === 0 ? leaveUnchecked(check, "no operation completed that it could examine") : check;
+export function requireExamined(
+  count: number,
+  check: Check,
+  reason = "no operation completed that it could examine",
+): Check {
+  return check.ok && count === 0 ? leaveUnchecked(check, reason) : check;
 }
 
 /** Acknowledged commits, verified reads by level, and what the checkers found in them. */

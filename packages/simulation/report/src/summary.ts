@@ -200,10 +200,9 @@ export function regionSentence({ region }: RegionMetrics, report: Report): strin
 
 /** What went wrong for the clients of a region; empty when nothing did. */
 export function troublesOf(row: RegionMetrics): readonly string[] {
-  const { failed, errors, failedByMetric = {} } = row.operations;
-  // A function may handle a failed call. The counts of a sampled run, which has no functions, are rounded separately.
-  const failedCalls =
-    row.uncertainty === undefined ? Object.values(failedByMetric).reduce((sum, it) => sum + it, 0) : 0;
+  const { failed, errors, callErrors = {} } = row.operations;
+  const calls = Object.entries(callErrors);
+  const failedCalls = calls.reduce((sum, [, count]) => sum + count, 0);
   const codes = Object.entries(errors).map(
     ([code, count]) => `${code} ${withMargin(row, `operations.errors.${code}`, count, String)}`,
   );
@@ -213,7 +212,9 @@ export function troublesOf(row: RegionMetrics): readonly string[] {
       ? [`up to ${formatCount(failedMax, "operation")} outside the sample may have failed`]
       : []),
     ...(failed > 0 ? [`${countIn(row, "operations.failed", failed, "operation")} failed (${codes.join(", ")})`] : []),
-    ...(failedCalls > failed - (errors.function_failed ?? 0) ? [`${formatCount(failedCalls, "call")} failed`] : []),
+    ...(calls.some(([code, count]) => count !== errors[code])
+      ? [`${formatCount(failedCalls, "call")} failed (${calls.map((entry) => entry.join(" ")).join(", ")})`]
+      : []),
     ...(row.probesUnseen > 0 ? [`${countIn(row, "probesUnseen", row.probesUnseen, "probe")} not seen in time`] : []),
     ...(row.unmeasured === undefined ? [] : unmeasuredLines(row.unmeasured)),
   ];

@@ -45,6 +45,7 @@ export class RealWaits implements RealWorkTracker {
   /** Until then the script is being imported. The run waits for the work that it left in flight. */
   attach(clock: ClusterClock, ended: AbortSignal): void {
     this.#run = { clock, ended };
+    this.#hasTimedOut = false;
     void this.resume();
   }
 

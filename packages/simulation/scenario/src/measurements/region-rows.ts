@@ -57,7 +57,13 @@ export function regionMetrics(findings: RegionFindings): RegionMetrics {
       stalenessMs: tally.staleness.shown.distribution(),
       versionsMissedMax: tally.versionsMissedMax,
     },
-    operations: { succeeded, failed, errors, ...(failed + recorder.failedAfterMs.size > 0 && { failedByMetric }) },
+    operations: {
+      succeeded,
+      failed,
+      errors,
+      ...(recorder.callErrors.size > 0 && { callErrors: Object.fromEntries(recorder.callErrors) }),
+      ...(failed + recorder.failedAfterMs.size > 0 && { failedByMetric }),
+    },
     probesUnseen: recorder.probesUnseen,
     ...unmeasuredOf(findings, {}),
   };

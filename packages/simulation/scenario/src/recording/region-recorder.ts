@@ -22,6 +22,8 @@ export class RegionRecorder {
   readonly timeToVisible = new DurationHistogram();
   /** How long each probe that was never seen here had been waited for. */
   readonly neverVisibleAfterMs: number[] = [];
+  /** Of the calls that are not operations themselves. */
+  readonly callErrors = new Map<ErrorCode, number>();
   readonly #errors = new Map<ErrorCode, number>();
   #succeeded = 0;
   #failed = 0;

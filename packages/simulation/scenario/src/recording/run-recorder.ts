@@ -168,6 +168,8 @@ export class RunRecorder {
       }
       if (operations !== 0) {
         recorder.countOperation(code, operations);
+      } else if (code !== null) {
+        recorder.callErrors.set(code, (recorder.callErrors.get(code) ?? 0) + 1);
       }
     }
     if (this.otherOperations !== null && kind !== null && operations === 1 && this.isRecorded(intendedAtMs)) {

@@ -369,7 +369,7 @@ function runChecks(findings: Findings, topology: Topology, isSampled: boolean): 
   return [
     isDurable.ok && unread > 0
       ? leaveUnchecked(isDurable, `${unread} were compacted before they could be verified`)
-      : requireExamined(acknowledged, isDurable),
+      : requireExamined(acknowledged, isDurable, "no write was acknowledged"),
     ofSample(consistencyCheckOf(findings.consistency)),
     ...(datacentersOf(topology).length > 1 ? [linksCheck(findings.links, findings)] : []),
     {
