@@ -138,6 +138,8 @@ export interface Site {
   readonly setWallOffset?: (record: ClusterRecord, node: DatacenterRecord, offsetMs: number) => Promise<void>;
   /** @throws KvorumError invalid_argument — no such region or datacenter */
   readonly setConnected?: (record: ClusterRecord, place: string, isConnected: boolean) => Promise<void>;
+  /** Whether a datacenter gets other ports when it restarts. */
+  hasChangingPorts?(record: ClusterRecord): Promise<boolean>;
   /** The datacenters that are detached from a network. */
   findDisconnected?(record: ClusterRecord): Promise<readonly DatacenterId[]>;
   /** A datacenter's local data directory; null if it is elsewhere. */

@@ -77,3 +77,24 @@ test("requireCapabilities: the region lease must match the cluster's start setti
   await expect(check(quick, scenario)).resolves.toBeUndefined();
   await expect(check(CONTAINERS, scenario)).rejects.toThrow("a region lease of 2000 ms, and this cluster was");
 });
+
+test("requireCapabilities: a failover is not advised to a region that the cluster lacks", async () => {
+  const scenario = scenarioWith("{ at: 0s, fault: { kind: heal } }");
+  const topology = { ...CONTAINERS.topology, primaryRegion: parseRegion("us-east-1") };
+  await expect(
+    requireCapabilities({ record: CONTAINERS, primaryRegion: parseRegion("us-east4") }, { scenario, topology }),
+  ).rejects.toThrow('topology: "us-east4,europe-west3,asia-southeast1"');
+});
+
+test("requireCapabilities: with ports that change, a datacenter can be paused but not killed", async () => {
+  const record = {
+    ...CONTAINERS,
+    site: Object.assign(Object.create(PROCESS_SITE), { hasChangingPorts: async () => true }),
+  };
+  await expect(
+    check(record, scenarioWith("{ at: 0s, fault: { kind: pause, target: leader } }")),
+  ).resolves.toBeUndefined();
+  await expect(check(record, scenarioWith("{ at: 0s, fault: { kind: kill, target: leader } }"))).rejects.toThrow(
+    "fixed ports",
+  );
+});

@@ -23,7 +23,7 @@ export async function requireCapabilities(
   { scenario, topology }: Pick<LoadedScenario, "scenario" | "topology">,
 ): Promise<void> {
   const problem =
-    problemOfPrimaryRegion(primaryRegion, topology.primaryRegion) ??
+    problemOfPrimaryRegion(record, primaryRegion, topology.primaryRegion) ??
     (await problemOfProcessFaults(record, scenario)) ??
     problemOfPauses(record, scenario) ??
     problemOfForcedFailovers(record, scenario) ??
@@ -34,16 +34,25 @@ export async function requireCapabilities(
   }
 }
 
-function problemOfPrimaryRegion(found: Region, wanted: Region): string | null {
-  return found === wanted
-    ? null
-    : `its primary region is ${found}, not ${wanted}; move it with: kvorum failover --to ${wanted}`;
+function problemOfPrimaryRegion({ topology }: ClusterRecord, found: Region, wanted: Region): string | null {
+  const regions = [...new Set([found, ...topology.regions.map(({ region }) => region)])];
+  const remedy = regions.includes(wanted)
+    ? `move it with: kvorum failover --to ${wanted}`
+    : `give the scenario this cluster's regions with \`topology: "${regions.join()}"\` or its topology file, or omit --cluster`;
+  return found === wanted ? null : `its primary region is ${found}, not ${wanted}; ${remedy}`;
 }
 
-async function problemOfProcessFaults({ site }: ClusterRecord, { timeline }: Scenario): Promise<string | null> {
+async function problemOfProcessFaults(record: ClusterRecord, { timeline }: Scenario): Promise<string | null> {
+  const { site } = record;
   const kinds = timeline.flatMap(kindsOf).filter((kind) => kind !== "pause" || site.kind !== "hosts");
   const fault = kinds.find((kind) => faultKind(kind).needs.some((need) => PROCESS_CONTROLS.includes(need)));
+  const restarts = kinds.some((kind) =>
+    faultKind(kind).needs.some((need) => need !== "pause" && PROCESS_CONTROLS.includes(need)),
+  );
   const why = fault === undefined ? null : await site.whyOutOfReach();
+  if (why === null && restarts && (await site.hasChangingPorts?.(record))) {
+    return "it restarts a datacenter, whose container would get other ports; publish fixed ports, or omit --cluster";
+  }
   return why === null ? null : `it has the fault ${fault}, and ${why}`;
 }
 

@@ -23,6 +23,8 @@ export interface Attachment {
   readonly network: string;
 }
 
+import { CONTAINER_PORTS } from "./compose-file.ts";
+
 export class ComposeSite implements Site {
   readonly kind = "containers";
   readonly startsWithWan = true;
@@ -81,7 +83,7 @@ export class ComposeSite implements Site {
       await runDocker("unpause", id);
     }
     await runDocker("restart", id);
-    await awaitServing(node, signal);
+    await awaitServing(await withCurrentPorts(id, node), signal);
   }
 
   async wipe(record: ClusterRecord, node: DatacenterRecord, signal: AbortSignal): Promise<void> {
@@ -92,7 +94,7 @@ export class ComposeSite implements Site {
     }
     await emptyData(id);
     await runDocker("start", id);
-    await awaitServing(node, signal);
+    await awaitServing(await withCurrentPorts(id, node), signal);
   }
 
   readonly setConnected = async (record: ClusterRecord, place: string, isConnected: boolean): Promise<void> => {
@@ -114,6 +116,11 @@ export class ComposeSite implements Site {
         ({ network }) => networks.get(datacenter)?.includes(network) === false,
       ),
     );
+  }
+
+  async hasChangingPorts({ datacenters }: ClusterRecord): Promise<boolean> {
+    const ids = await Promise.all(datacenters.map(({ datacenter }) => mustFindContainerId(this.project, datacenter)));
+    return /"HostPort":"0?"/.test(await runDocker("inspect", "--format", "{{json .HostConfig.PortBindings}}", ...ids));
   }
 
   dataDirectoryOf(): null {
@@ -145,6 +152,14 @@ async function freeze(id: string): Promise<void> {
       }
     }
   }
+}
+
+/** If the file names no host ports, the engine chooses new ones at each start. A container that has exited again has none. */
+async function withCurrentPorts(id: string, node: DatacenterRecord): Promise<DatacenterRecord> {
+  const published = await runDocker("port", id);
+  const portOf = (name: keyof typeof CONTAINER_PORTS): number =>
+    Number(new RegExp(`^${CONTAINER_PORTS[name]}/tcp -> .*:(\\d+)$`, "m").exec(published)?.[1] ?? node[name]);
+  return { ...node, grpcPort: portOf("grpcPort"), httpPort: portOf("httpPort") };
 }
 
 async function awaitServing(node: DatacenterRecord, signal: AbortSignal): Promise<void> {
