@@ -92,7 +92,9 @@ async function runScript({ terminal, dev }: Session, script: string | undefined,
     script.replace(/http:\/\/127\.0\.0\.1:800(\d)/g, (url, copy) => mustExist(urls[Number(copy)], url)),
   );
   const exitCode = await job.exitCode;
-  expect(exitCode !== 0, `${script}: exit code ${exitCode}\n${job.output}`).toBe(/^(?:kvorum|Race|✗ script): /m.test(sample));
+  expect(exitCode !== 0, `${script}: exit code ${exitCode}\n${job.output}`).toBe(
+    /^(?:kvorum|Race|✗ script): /m.test(sample),
+  );
   expectSample(script, sample, job.output);
 }
 

@@ -1,9 +1,9 @@
 // One load as kv workloads, as functions and as a script gives one report. KVORUM_TWIN_SEEDS=1..200 draws more loads.
 import { sumOf } from "@kvorum/base";
 import { findResult } from "@kvorum/report";
-import { drawFunctions, runFunctions, weightedMedianMs } from "../support/function-loads.ts";
 import { outcomeOf, type Report } from "@kvorum/scenario";
 import { expect, test } from "vitest";
+import { drawFunctions, runFunctions, weightedMedianMs } from "../support/function-loads.ts";
 import { drawTwins, runTwin, type TwinRun } from "../support/script-twins.ts";
 
 const [first = 1, last = first] = (process.env.KVORUM_TWIN_SEEDS ?? "1..3").split("..").map(Number);
@@ -55,26 +55,47 @@ test.for(seeds)("twins: seed $seed, fault $fault, $scriptForm calls", async (twi
   }
 });
 
-test.for(seeds)("tallies: seed $seed, the report counts the operations that the functions counted", async ({ seed }) => {
-const regions = ["us-east4", "europe-west3", "asia-southeast1"];
-const functions = drawFunctions(seed, regions);
-const { report, tallies } = await runFunctions(functions, regions.slice(0, 2), seed);
-const failuresIn = (own: typeof tallies): number => own.filter(({ hasFailed }) => hasFailed).length;
-for (const { region, operations } of report.regions) {
-const own = tallies.filter((it) => it.region === region);
-expect(operations).toMatchObject({ succeeded: own.length - failuresIn(own), failed: failuresIn(own) });
-}
-const shares = functions.map(({ name, ending }, i) => {
-const own = tallies.filter((it) => it.name === name);
-const statuses = [...Map.groupBy(own.flatMap(({ status }) => status ?? []), String)];
-expect(report.functions?.[i]).toMatchObject({ failed: failuresIn(own), conflicts: sumOf(own, (it) => it.conflicts) });
-expect(report.functions?.[i]?.statuses ?? {}).toEqual(Object.fromEntries(statuses.map(([status, all]) => [status, all.length])));
-const isBroken = failuresIn(own) === own.length && ending !== "timeout";
-expect(report.checks.some((it) => !it.ok && it.name.startsWith(`function ${name}`))).toBe(isBroken);
-return { share: failuresIn(own) / own.length, text: `${failuresIn(own)} of ${own.length} ${name} operations failed` };
-});
-const [worst] = shares.sort((a, b) => b.share - a.share);
-expect(report.answer?.[0]?.text.split(". ")[0]?.includes(worst?.text ?? "")).toBe(failuresIn(tallies) > 0);
-expect(findResult(report, "operations.failedPercent")?.value).toBeCloseTo((100 * failuresIn(tallies)) / tallies.length);
-expect(Math.log(findResult(report, "weightedLatencyMs.p50")?.high ?? 0)).toBeCloseTo(Math.log(weightedMedianMs(tallies)), 2);
-});
+test.for(seeds)(
+  "tallies: seed $seed, the report counts the operations that the functions counted",
+  async ({ seed }) => {
+    const regions = ["us-east4", "europe-west3", "asia-southeast1"];
+    const functions = drawFunctions(seed, regions);
+    const { report, tallies } = await runFunctions(functions, regions.slice(0, 2), seed);
+    const failuresIn = (own: typeof tallies): number => own.filter(({ hasFailed }) => hasFailed).length;
+    for (const { region, operations } of report.regions) {
+      const own = tallies.filter((it) => it.region === region);
+      expect(operations).toMatchObject({ succeeded: own.length - failuresIn(own), failed: failuresIn(own) });
+    }
+    const shares = functions.map(({ name, ending }, i) => {
+      const own = tallies.filter((it) => it.name === name);
+      const statuses = [
+        ...Map.groupBy(
+          own.flatMap(({ status }) => status ?? []),
+          String,
+        ),
+      ];
+      expect(report.functions?.[i]).toMatchObject({
+        failed: failuresIn(own),
+        conflicts: sumOf(own, (it) => it.conflicts),
+      });
+      expect(report.functions?.[i]?.statuses ?? {}).toEqual(
+        Object.fromEntries(statuses.map(([status, all]) => [status, all.length])),
+      );
+      const isBroken = failuresIn(own) === own.length && ending !== "timeout";
+      expect(report.checks.some((it) => !it.ok && it.name.startsWith(`function ${name}`))).toBe(isBroken);
+      return {
+        share: failuresIn(own) / own.length,
+        text: `${failuresIn(own)} of ${own.length} ${name} operations failed`,
+      };
+    });
+    const [worst] = shares.sort((a, b) => b.share - a.share);
+    expect(report.answer?.[0]?.text.split(". ")[0]?.includes(worst?.text ?? "")).toBe(failuresIn(tallies) > 0);
+    expect(findResult(report, "operations.failedPercent")?.value).toBeCloseTo(
+      (100 * failuresIn(tallies)) / tallies.length,
+    );
+    expect(Math.log(findResult(report, "weightedLatencyMs.p50")?.high ?? 0)).toBeCloseTo(
+      Math.log(weightedMedianMs(tallies)),
+      2,
+    );
+  },
+);

@@ -1,7 +1,5 @@
 // What a script's calls, measurements, checks and functions put into the report. Times follow from the round trips of `deploy`.
-import { applySettings } from "../../packages/simulation/scenario/src/settings/apply-settings.ts";
-import { outcomeText } from "../../packages/simulation/sweep/src/sweep.ts";
-import { summarizePoint } from "../../packages/simulation/sweep/src/sweep-point.ts";
+
 import assert from "node:assert/strict";
 import { mustExist } from "@kvorum/base";
 import { renderMarkdown, renderReportPage } from "@kvorum/report";
@@ -17,11 +15,14 @@ import {
   type Stage,
   summarizeSeeds,
   type WorkloadFunction,
-withVerdicts,
+  withVerdicts,
 } from "@kvorum/scenario";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
+import { applySettings } from "../../packages/simulation/scenario/src/settings/apply-settings.ts";
+import { outcomeText } from "../../packages/simulation/sweep/src/sweep.ts";
+import { summarizePoint } from "../../packages/simulation/sweep/src/sweep-point.ts";
 
 const [US, EU, ASIA] = ["us-east4", "europe-west3", "asia-southeast1"] as const;
 const HERE = /test\/simulation\/scripts\.test\.ts:\d+/;
@@ -375,71 +376,90 @@ test.for<[Partial<ScenarioInput>, RegExp]>([
 });
 
 test("hooks: the load sees the setup everywhere, the teardown sees all queued work, and neither is measured", async () => {
-let handled = 0;
-const report = await run({
-duration: "1s",
-setup: async (kv) => {
-void kv.listenQueue(async (number) => void (await kv.set(["done", Number(number)], true)));
-await kv.set(["ready"], true);
-},
-workloads: [workload(async (kv, { number }) => {
-assert((await kv.get(["ready"], { consistency: "eventual" })).value);
-await kv.enqueue(number, { delay: 500 });
-})],
-teardown: async (kv) => {
-handled = (await Array.fromAsync(kv.list({ prefix: ["done"] }))).length;
-await kv.delete(["ready"]);
-},
-expectations: [
-{ metric: "operations.succeeded", equals: 10 },
-{ metric: "function.failedPercent", workload: "checkout", phase: "measure", equals: 0 },
-{ metric: "functionMs", workload: "checkout", region: ASIA, percentile: "p95", above: 200, below: 300 },
-],
-});
-expect([failuresOf(report), report.verdict, handled, report.durability.acknowledged]).toEqual([[], "passed", 10, 22]);
-expect(rowOf(report, US)).toMatchObject({ writeMs: { count: 10 }, listMs: { count: 0 } });
+  let handled = 0;
+  const report = await run({
+    duration: "1s",
+    setup: async (kv) => {
+      void kv.listenQueue(async (number) => void (await kv.set(["done", Number(number)], true)));
+      await kv.set(["ready"], true);
+    },
+    workloads: [
+      workload(async (kv, { number }) => {
+        assert((await kv.get(["ready"], { consistency: "eventual" })).value);
+        await kv.enqueue(number, { delay: 500 });
+      }),
+    ],
+    teardown: async (kv) => {
+      handled = (await Array.fromAsync(kv.list({ prefix: ["done"] }))).length;
+      await kv.delete(["ready"]);
+    },
+    expectations: [
+      { metric: "operations.succeeded", equals: 10 },
+      { metric: "function.failedPercent", workload: "checkout", phase: "measure", equals: 0 },
+      { metric: "functionMs", workload: "checkout", region: ASIA, percentile: "p95", above: 200, below: 300 },
+    ],
+  });
+  expect([failuresOf(report), report.verdict, handled, report.durability.acknowledged]).toEqual([[], "passed", 10, 22]);
+  expect(rowOf(report, US)).toMatchObject({ writeMs: { count: 10 }, listMs: { count: 0 } });
 });
 
 test.for(["setup", "teardown"])("hooks: an assertion in the %s fails the run", async (name) => {
-const report = await run({ duration: "300ms", workloads: [workload(checkout)], [name]: () => assert.fail("boom") });
-expect(failuresOf(report)[0]).toMatch(new RegExp(`^script: ${name}: .*${HERE.source}: AssertionError: boom`));
-expect(report.functions?.[0]?.functionMs.count).toBe(name === "setup" ? 0 : 3);
+  const report = await run({ duration: "300ms", workloads: [workload(checkout)], [name]: () => assert.fail("boom") });
+  expect(failuresOf(report)[0]).toMatch(new RegExp(`^script: ${name}: .*${HERE.source}: AssertionError: boom`));
+  expect(report.functions?.[0]?.functionMs.count).toBe(name === "setup" ? 0 : 3);
 });
 
 test("hooks: a sweep keeps them and the application", () => {
-const functions = { application: async () => {}, setup: () => {}, teardown: () => {} };
-const topology = mustExist(findPreset("deploy"), "deploy");
-const source = { input: { name: "s", duration: "1s", ...functions }, topology, isPlayed: true };
-expect(applySettings(source, { duration: "2s" }, () => topology).scenario).toMatchObject(functions);
+  const functions = { application: async () => {}, setup: () => {}, teardown: () => {} };
+  const topology = mustExist(findPreset("deploy"), "deploy");
+  const source = { input: { name: "s", duration: "1s", ...functions }, topology, isPlayed: true };
+  expect(applySettings(source, { duration: "2s" }, () => topology).scenario).toMatchObject(functions);
 });
 
 test("queues: an assertion in a handler fails the run", async () => {
-const report = await run({ duration: "300ms" }, async (stage) => {
-const kv = await stage.openClient(US);
-void kv.listenQueue(() => assert.fail("boom"));
-await kv.enqueue(1);
-});
-expect(failuresOf(report)).toEqual([expect.stringMatching(/AssertionError: boom/)]);
+  const report = await run({ duration: "300ms" }, async (stage) => {
+    const kv = await stage.openClient(US);
+    void kv.listenQueue(() => assert.fail("boom"));
+    await kv.enqueue(1);
+  });
+  expect(failuresOf(report)).toEqual([expect.stringMatching(/AssertionError: boom/)]);
 });
 
 test("measure: other calls of its kind stay out of the latencies, but their failures and writes count", async () => {
-const report = await run({ duration: "1s" }, async (stage) => {
-const kv = await stage.openClient(ASIA);
-await Promise.allSettled([kv.get(["a"]), kv.set(["a"], 1), kv.set(["b"], 1, { timeoutMs: 10 })]);
-await stage.measure(ASIA, "write", () => kv.set(["c"], 1));
-});
-expect(rowOf(report, ASIA)).toMatchObject({ writeMs: { count: 1, max: expect.closeTo(222, -1) }, operations: { succeeded: 1, failed: 1 } });
-expect(report.durability.acknowledged).toBe(2);
+  const report = await run({ duration: "1s" }, async (stage) => {
+    const kv = await stage.openClient(ASIA);
+    await Promise.allSettled([kv.get(["a"]), kv.set(["a"], 1), kv.set(["b"], 1, { timeoutMs: 10 })]);
+    await stage.measure(ASIA, "write", () => kv.set(["c"], 1));
+  });
+  expect(rowOf(report, ASIA)).toMatchObject({
+    writeMs: { count: 1, max: expect.closeTo(222, -1) },
+    operations: { succeeded: 1, failed: 1 },
+  });
+  expect(report.durability.acknowledged).toBe(2);
 });
 
 test("verdicts: a run without a write is inconclusive everywhere, and fails if strict", async () => {
-const report = await run({ duration: "300ms", workloads: [workload((kv) => kv.watch([["a"]]).getReader().read())] });
-const strict = withVerdicts(report, { isStrict: true });
-expect([report, strict].map((it) => [it.verdict, summarizeSeeds([it]).verdict, outcomeText(summarizePoint({}, [it]))])).toEqual([
-["inconclusive", "inconclusive", "inconclusive"], ["failed", "failed", "fails"]]);
+  const report = await run({
+    duration: "300ms",
+    workloads: [
+      workload((kv) =>
+        kv
+          .watch([["a"]])
+          .getReader()
+          .read(),
+      ),
+    ],
+  });
+  const strict = withVerdicts(report, { isStrict: true });
+  expect(
+    [report, strict].map((it) => [it.verdict, summarizeSeeds([it]).verdict, outcomeText(summarizePoint({}, [it]))]),
+  ).toEqual([
+    ["inconclusive", "inconclusive", "inconclusive"],
+    ["failed", "failed", "fails"],
+  ]);
 });
 
 test("expectations: a bound on the failures of all regions does not pass without operations", async () => {
-const report = await run({ duration: "300ms", expectations: [{ metric: "operations.failedPercent", below: 1 }] });
-expect(failuresOf(report)).toEqual(["operations.failedPercent < 1: nothing was measured"]);
+  const report = await run({ duration: "300ms", expectations: [{ metric: "operations.failedPercent", below: 1 }] });
+  expect(failuresOf(report)).toEqual(["operations.failedPercent < 1: nothing was measured"]);
 });

@@ -11,7 +11,15 @@ test("formatComparison: a percentile among failed operations has no value and no
     { ...common, figure: "listMs", countB: 0, failedB: ["p50", "p99"], p50: null, p99: null },
   ] as const;
   const text = formatComparison(
-    { verdicts: { a: "passed", b: "passed" }, cautions: [], figures, shares: [], events: [], checksChanged: [], isDifferent: true },
+    {
+      verdicts: { a: "passed", b: "passed" },
+      cautions: [],
+      figures,
+      shares: [],
+      events: [],
+      checksChanged: [],
+      isDifferent: true,
+    },
     createPaint(false),
   );
   expect(text).toMatch(/writeMs .* 50.0 ms → 50.0 ms +1.00 +50.0 ms → failed +– ≠/);

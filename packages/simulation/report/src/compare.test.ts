@@ -152,7 +152,10 @@ test("compareReports: a check that is inconclusive in one run has not changed it
   const checks = SAMPLE_REPORT.checks.map((check) =>
     check.ok ? check : leaveUnchecked(check, "this machine was busy"),
   );
-  expect(compareReports(SAMPLE_REPORT, { ...SAMPLE_REPORT, checks })).toMatchObject({ isDifferent: false, verdicts: { a: "failed", b: "inconclusive" } });
+  expect(compareReports(SAMPLE_REPORT, { ...SAMPLE_REPORT, checks })).toMatchObject({
+    isDifferent: false,
+    verdicts: { a: "failed", b: "inconclusive" },
+  });
 });
 
 test("compareReports: lists checks whose verdict changed, and those that only one run has", () => {

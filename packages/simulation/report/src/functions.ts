@@ -70,9 +70,7 @@ export function statusLines({ functions = [] }: Report): readonly string[] {
 }
 
 /** The functions that failed, the highest share first; empty if none did. */
-export function failedFunctionsParagraphs({
-  functions = [],
-}: Report): readonly {
+export function failedFunctionsParagraphs({ functions = [] }: Report): readonly {
   readonly headline: string;
   readonly detail: string;
   readonly results: readonly CitedResult[];

@@ -37,5 +37,7 @@ test("renderJunit: what a check says cannot break the document", () => {
 });
 
 test("a noncharacter, which XML cannot represent, is replaced", () => {
-expect(renderJunit({ ...SAMPLE_REPORT, checks: [{ name: "a\uFFFF\uFFFE", ok: true, detail: "" }] })).toContain('name="a\uFFFD\uFFFD"');
+  expect(renderJunit({ ...SAMPLE_REPORT, checks: [{ name: "a\uFFFF\uFFFE", ok: true, detail: "" }] })).toContain(
+    'name="a\uFFFD\uFFFD"',
+  );
 });

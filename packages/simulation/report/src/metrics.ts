@@ -185,8 +185,7 @@ export const REGION_COUNTS = {
 
 /** Null if the region's clients did nothing. */
 function ifActive(row: RegionMetrics, count: number | undefined): number | null {
-  const isActive =
-    row.operations.succeeded + row.operations.failed > 0 || row.staleReads.reads > 0;
+  const isActive = row.operations.succeeded + row.operations.failed > 0 || row.staleReads.reads > 0;
   return isActive && count !== undefined ? count : null;
 }
 

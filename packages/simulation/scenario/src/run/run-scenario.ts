@@ -499,11 +499,11 @@ class Run {
         loadMs: this.#recorder.originAtMs === 0 ? 0 : this.#schedule.nowMs() - this.#recorder.originAtMs,
         acknowledgedWrites: this.#participants.writes.count,
         faults: this.#timeline.active,
-regions: this.#recorder.regions.map((own) => {
-const provisional = this.#participants.script?.playCalls.provisional.get(own.region);
-const shown = own.succeeded + own.failed > 0 ? own : (provisional ?? own);
-return liveRegionOf(shown, this.#recorder.seriesOf(own.region).livePoints);
-}),
+        regions: this.#recorder.regions.map((own) => {
+          const provisional = this.#participants.script?.playCalls.provisional.get(own.region);
+          const shown = own.succeeded + own.failed > 0 ? own : (provisional ?? own);
+          return liveRegionOf(shown, this.#recorder.seriesOf(own.region).livePoints);
+        }),
       }),
       onProgress: this.#options.onProgress ?? (() => {}),
     });
