@@ -1,7 +1,7 @@
 // The workload drivers, the probes and the script of a run, with their clients. They are opened and closed together.
-import { type ClientId, createPrng, type Prng, parseRegion } from "@kvorum/base";
+import { type ClientId, createPrng, KvorumError, type Prng, parseRegion } from "@kvorum/base";
 import type { Cluster, ClusterKv } from "@kvorum/cluster";
-import { OPERATION_TIMEOUT_MS } from "../limits.ts";
+import { OPERATION_TIMEOUT_MS, UNSCALED } from "../limits.ts";
 import { AvailabilityProbe } from "../probe/availability-probe.ts";
 import { VisibilityProbe } from "../probe/visibility-probe.ts";
 import { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
@@ -16,6 +16,7 @@ import { type OpenOptions, ScriptRun } from "../script/script-run.ts";
 import type { ClientRequest, WorkloadContext, WorkloadDriver } from "../workload/workload-driver.ts";
 import { WORKLOAD_KINDS } from "../workload/workload-schema.ts";
 import type { Isolation } from "./isolation-port.ts";
+import { quiesce } from "./quiesce.ts";
 
 export interface ParticipantsOptions {
   readonly scenario: Scenario;
@@ -86,6 +87,23 @@ export class Participants {
       this.availability?.prepare(),
     ]);
     await this.script?.prepare();
+  }
+
+  /** Waits until every replica has what a preload or a setup wrote. @throws KvorumError deadline_exceeded */
+  async replicateInitialData(): Promise<void> {
+    const { scenario, cluster, isolation } = this.#options;
+    if (scenario.setup !== undefined || scenario.workloads.some((it) => it.kind === "kv" && it.preload)) {
+      const result = await quiesce({
+        nodes: cluster.nodes,
+        clock: cluster.clock,
+        throughIndex: this.writes.lastIndex,
+        loadMs: UNSCALED.durationMsMax,
+        isShared: isolation !== undefined,
+      });
+      if (!result.ok) {
+        throw new KvorumError("deadline_exceeded", `the preloaded data was not replicated: ${result.reason}`);
+      }
+    }
   }
 
   /** The name of a client of the run, including where it was opened. */

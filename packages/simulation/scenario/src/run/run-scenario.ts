@@ -2,7 +2,7 @@
 // measured, and no metric is final until the faults are healed and the replicas are quiescent.
 
 import { setImmediate as nextIteration } from "node:timers/promises";
-import { createPrng, KvorumError, mustExist } from "@kvorum/base";
+import { createPrng, mustExist } from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
 import type { Cluster, ClusterClock, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
 import type { NodeMeasurements } from "@kvorum/protocol";
@@ -17,7 +17,6 @@ import {
   PROGRESS_INTERVAL_MS,
   PROGRESS_INTERVAL_SIM_MS_MAX,
   PROGRESS_REPORTS_SIM,
-  UNSCALED,
 } from "../limits.ts";
 import { LinkedAbortController } from "../linked-abort-controller.ts";
 import { ClusterSampler } from "../measurements/cluster-sampler.ts";
@@ -318,7 +317,7 @@ class Run {
         // A load without its data would only add misleading failures.
         this.#stopped.abort();
       }
-      await this.#replicatePreload();
+      await this.#participants.replicateInitialData();
       await this.#load();
       const loadEndMs = clock.nowMs();
       this.#ticker.enter("rest");
@@ -349,24 +348,6 @@ class Run {
     } finally {
       this.#observing.abort();
       await Promise.all([...this.#background, visibility?.finish()]);
-    }
-  }
-
-  /** @throws KvorumError deadline_exceeded */
-  async #replicatePreload(): Promise<void> {
-    const { setup, workloads } = this.#options.scenario;
-    if (setup !== undefined || workloads.some((workload) => workload.kind === "kv" && workload.preload)) {
-      const { nodes, clock } = this.#cluster;
-      const result = await quiesce({
-        nodes,
-        clock,
-        throughIndex: this.#participants.writes.lastIndex,
-        loadMs: UNSCALED.durationMsMax,
-        isShared: this.#options.isolation !== undefined,
-      });
-      if (!result.ok) {
-        throw new KvorumError("deadline_exceeded", `the preloaded data was not replicated: ${result.reason}`);
-      }
     }
   }
 
