@@ -93,7 +93,7 @@ async function runScript({ terminal, dev }: Session, script: string | undefined,
   );
   const exitCode = await job.exitCode;
   expect(exitCode !== 0, `${script}: exit code ${exitCode}\n${job.output}`).toBe(
-    /^(?:kvorum|Race|✗ script): /m.test(sample),
+    /^(?:kvorum|Race|✗ (?:script|function \w+)): /m.test(sample),
   );
   expectSample(script, sample, job.output);
 }

@@ -84,7 +84,7 @@ function defineRefresh(page: string, steps: readonly Step[]): void {
       await using terminal = Terminal.withClone(workplace.directory);
       await followPage(page, files, terminal);
       const job = terminal.start(command);
-      expect(await job.exitCode, job.output).toBe(/^✗ script: /m.test(sample) ? 1 : 0);
+      expect(await job.exitCode, job.output).toBe(/^✗ (?:script|function \w+): /m.test(sample) ? 1 : 0);
       const refreshed = refreshSample(command, sample, job.output);
       expectSample(command, refreshed, job.output);
       const path = join(REPOSITORY_DIRECTORY, page);
