@@ -59,7 +59,7 @@ const metricFields = {
       succeeded: countOf,
       failed: countOf,
       errors: z.record(z.string(), countOf).readonly(),
-      /** The failed calls within functions, by code. A function may handle such a failure. Absent if there was none. */
+      /** The failed calls within functions, by code. A function may handle such a failure. Absent if `errors` has the same counts. */
       callErrors: z.record(z.string(), countOf).readonly().optional(),
       /** A latency's percentiles include these operations and calls, and its `count` does not. Absent if none failed. */
       failedByMetric: z.record(z.string(), countOf).readonly().optional(),

@@ -212,7 +212,7 @@ export function troublesOf(row: RegionMetrics): readonly string[] {
       ? [`up to ${formatCount(failedMax, "operation")} outside the sample may have failed`]
       : []),
     ...(failed > 0 ? [`${countIn(row, "operations.failed", failed, "operation")} failed (${codes.join(", ")})`] : []),
-    ...(calls.some(([code, count]) => count !== errors[code])
+    ...(failedCalls > 0
       ? [`${formatCount(failedCalls, "call")} failed (${calls.map((entry) => entry.join(" ")).join(", ")})`]
       : []),
     ...(row.probesUnseen > 0 ? [`${countIn(row, "probesUnseen", row.probesUnseen, "probe")} not seen in time`] : []),

@@ -61,7 +61,9 @@ export function regionMetrics(findings: RegionFindings): RegionMetrics {
       succeeded,
       failed,
       errors,
-      ...(recorder.callErrors.size > 0 && { callErrors: Object.fromEntries(recorder.callErrors) }),
+      ...([...recorder.callErrors].some(([code, count]) => count !== errors[code]) && {
+        callErrors: Object.fromEntries(recorder.callErrors),
+      }),
       ...(failed + recorder.failedAfterMs.size > 0 && { failedByMetric }),
     },
     probesUnseen: recorder.probesUnseen,
