@@ -304,3 +304,16 @@ test("a failed teardown leads the report and fails a strict sweep, and a handled
   const sweep = await kvorum(project, "sweep", "load.ts", "--vary", "duration=1s,2s", "--seeds", "1..1", "--strict");
   expect([sweep.exitCode, sweep.stdout]).toEqual([1, expect.stringContaining("teardown")]);
 });
+
+test("in Deno, a CommonJS package may require JSON and an ES module", async () => {
+  using project = projectOn("deno", {
+    "package.json": '{ "type": "module", "dependencies": { "common": "*" } }',
+    "node_modules/common/package.json": '{ "name": "common" }',
+    "node_modules/common/index.js": 'module.exports = [require("./package.json").name, require("./outer.mjs").value];',
+    "node_modules/common/outer.mjs": 'export * from "./inner.mjs";',
+    "node_modules/common/inner.mjs": "export const value = 7;",
+    "app.ts": `import values from "common"; ${LOG} log(values);`,
+    "load.ts": script(APPLICATION),
+  });
+  expect((await run(project)).logged[0]).toEqual(["common", 7]);
+});

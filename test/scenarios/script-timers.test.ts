@@ -117,7 +117,7 @@ test("scripts: every timer and clock of Node follows the run's clock, or the man
   expect(sim.behaviours).toEqual(real.behaviours);
   expect(Object.entries(sim.waits).filter(([, ms]) => Math.abs(ms - LONG_MS) > 1)).toEqual([]);
   expect(Object.entries(sim.immediates).filter(([, ms]) => !(ms > 0 && ms < 1))).toEqual([]);
-  const manual = readFileSync(new URL("../../docs/reference/scenarios.md", import.meta.url), "utf8");
+  const manual = readFileSync(new URL("../../docs/reference/application-code.md", import.meta.url), "utf8");
   const listed = /These keep the real time: .*/.exec(manual)?.[0] ?? "";
   const names = Object.keys(sim.clocks);
   expect(names.filter((name) => Math.abs((sim.clocks[name] ?? 0) - LONG_MS) > 1)).toEqual(

@@ -3,7 +3,7 @@ import type { ClusterClock } from "../cluster.ts";
 import { measureHrtimeOriginMs, NODE_PARENT } from "./node-parent.ts";
 
 /** Deno's process.hrtime() counts from the start of the process, and only a parent on Node can tell the difference. */
-export const HAS_MACHINE_CLOCK: boolean = !("deno" in process.versions) || NODE_PARENT !== null;
+export const HAS_MACHINE_CLOCK: boolean = globalThis.process?.versions.deno === undefined || NODE_PARENT !== null;
 const OFFSET_MS = NODE_PARENT === null ? 0 : measureHrtimeOriginMs() - NODE_PARENT.monotonicOriginMs;
 
 export const liveClock: ClusterClock = { nowMs: monotonicNowMs, wallMs: Date.now, sleepUntil };

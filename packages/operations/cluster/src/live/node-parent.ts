@@ -17,9 +17,9 @@ export interface NodeParent {
   readonly resultFile: string;
 }
 
-/** Null unless this is that process in Deno. */
+/** Null unless this is that process in Deno. The playground, which has no process, loads this too. */
 export const NODE_PARENT: NodeParent | null = JSON.parse(
-  (process.versions.deno && process.env[NODE_PARENT_VARIABLE]) ?? "null",
+  (globalThis.process?.versions.deno && process.env[NODE_PARENT_VARIABLE]) ?? "null",
 );
 
 /** The wall time at which process.hrtime() was zero: in Node when the machine started, and in Deno when the process did. */

@@ -1,7 +1,7 @@
 // Lets Deno load kvorum beside a project whose configuration knows nothing of it. No import map is generated, so the project's own, its
 // workspace and its lock file stay in force. This file runs before any package can be imported.
 import { existsSync, readFileSync } from "node:fs";
-import module from "node:module";
+import module, { type LoadHookSync } from "node:module";
 import { pathToFileURL } from "node:url";
 
 /** kvorum's own modules: TypeScript in a clone, and bundles in the package. */
@@ -54,40 +54,67 @@ export function registerDenoHooks(): void {
         return next(specifier, { ...context, parentURL: context.parentURL?.replace(QUERY, "") });
       }
       const id = module.createRequire(parentURL).resolve(specifier);
-      const url = module.isBuiltin(id) ? `node:${specifier}` : pathToFileURL(id).href;
+      const url = module.isBuiltin(id) ? `node:${specifier}` : preferEsModule(pathToFileURL(id).href, specifier);
       redirected.add(url);
       return { url: url.startsWith("file:") && !isEsModule(url) ? requiredUrl(id) : url, shortCircuit: true };
     },
-    // With a load hook, Deno no longer refuses the imports that only a resolve hook knows.
-    load(url, context, next) {
-      if (url.startsWith(REQUIRED)) {
-        return {
-          format: "module",
-          source: reexport(decodeURIComponent(url.slice(REQUIRED.length))),
-          shortCircuit: true,
-        };
-      }
-      if (url.startsWith(ANALYZED)) {
-        return { format: "module", source: "", shortCircuit: true };
-      }
-      if (url.startsWith("data:text/javascript,")) {
-        return { format: "module", source: decodeURIComponent(url.slice(url.indexOf(",") + 1)), shortCircuit: true };
-      }
-      if (!url.startsWith("file:")) {
-        return next(url, context);
-      }
-      // Only this result leaves a required file to Deno. Any source, also of JSON or an addon, would be compiled as JavaScript.
-      if (context.conditions.includes("require")) {
-        return { format: "builtin", source: null as never, shortCircuit: true };
-      }
-      // Without a source, Deno compiles the file itself. If `next` got another URL, it takes the file from there, and analyzes it first.
-      const fileUrl = redirected.has(url) ? `${url}#` : url.replace(QUERY, "");
-      if (fileUrl !== url) {
-        next(fileUrl, context);
-      }
-      return { format: undefined, shortCircuit: true };
-    },
   });
+  let loadHook = module.registerHooks?.({ load });
+  // Under a load hook, Deno's require() compiles JSON and addons as JavaScript, and fails on the imports of an ES module.
+  const apply = (loadRequired: () => void, self: unknown, values: []): void => {
+    const suspended = loadHook;
+    suspended?.deregister();
+    loadHook = undefined;
+    try {
+      loadRequired.apply(self, values);
+    } finally {
+      loadHook = suspended && module.registerHooks?.({ load });
+    }
+  };
+  Reflect.set(module.prototype, "load", new Proxy(Reflect.get(module.prototype, "load"), { apply }));
+}
+
+/** With a load hook, Deno does not refuse the imports that only a resolve hook knows. */
+const load: LoadHookSync = (url, context, next) => {
+  if (url.startsWith(REQUIRED)) {
+    return {
+      format: "module",
+      source: reexport(decodeURIComponent(url.slice(REQUIRED.length))),
+      shortCircuit: true,
+    };
+  }
+  if (url.startsWith(ANALYZED)) {
+    return { format: "module", source: "", shortCircuit: true };
+  }
+  if (url.startsWith("data:text/javascript,")) {
+    return { format: "module", source: decodeURIComponent(url.slice(url.indexOf(",") + 1)), shortCircuit: true };
+  }
+  if (!url.startsWith("file:")) {
+    return next(url, context);
+  }
+  // Without a source, Deno compiles the file itself. If `next` got another URL, it takes the file from there, and analyzes it first.
+  const fileUrl = redirected.has(url) ? `${url}#` : url.replace(QUERY, "");
+  if (fileUrl !== url) {
+    next(fileUrl, context);
+  }
+  return { format: undefined, shortCircuit: true };
+};
+
+/**
+ * The `import` target of a library in a clone. Its CommonJS build may require() an ES module, and Deno deadlocks if that happens
+ * while it loads other modules. No dependency of the package does so.
+ */
+function preferEsModule(required: string, specifier: string): string {
+  const [, name, subpath] = /^((?:@[^/]+\/)?[^/]+)(.*)/.exec(specifier) ?? [];
+  const directory = `${CLONE_LIBRARIES}${name}/`;
+  if (!import.meta.url.endsWith(".ts") || !required.startsWith(directory)) {
+    return required;
+  }
+  const { exports } = JSON.parse(readFileSync(new URL("package.json", directory), "utf8"));
+  const target = (exports?.[`.${subpath}`] ?? exports)?.import;
+  const path: unknown = target?.default ?? target;
+  const url = typeof path === "string" ? new URL(path, directory).href : required;
+  return isEsModule(url) ? url : required;
 }
 
 function isEsModule(url: string): boolean {

@@ -144,10 +144,7 @@ const resolve: ResolveHookSync = (specifier, context, next) => {
   const { parentURL = "", conditions, importAttributes } = context;
   const caller = scriptContext.getStore();
   if (queriesByUrl.has(specifier) && (parentURL.startsWith("data:") || parentURL.startsWith(KVORUM_SOURCES))) {
-    return {
-      ...withFormat(IS_DENO ? { url: specifier } : outsideScript(() => next(specifier, context))),
-      shortCircuit: true,
-    };
+    return { ...withFormat({ url: specifier }), shortCircuit: true };
   }
   const isOthers = caller === undefined || !parentURL.startsWith("file:") || parentURL.startsWith(KVORUM_SOURCES);
   if (isOthers && !queriesByUrl.has(parentURL)) {
