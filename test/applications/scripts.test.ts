@@ -317,3 +317,11 @@ test("in Deno, a CommonJS package may require JSON and an ES module", async () =
   });
   expect((await run(project)).logged[0]).toEqual(["common", 7]);
 });
+
+test("app.fetch names the line of a server that has no handler to call", async () => {
+  using project = projectOn("deno", {
+    "app.ts": 'Deno.listen({ hostname: "127.0.0.1", port: 1 });',
+    "load.ts": script(APPLICATION, '({ app }) => app.fetch(new Request("http://localhost/"))'),
+  });
+  expect((await run(project)).failures.join()).toContain("app.ts:1 uses Deno.listen");
+});

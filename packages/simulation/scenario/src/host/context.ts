@@ -26,7 +26,7 @@ export interface Copy {
   /** The query in the URLs of its modules. */
   readonly query: string;
   readonly isStarting: boolean;
-  /** The first that it passed to Deno.serve. */
+  /** The last that it passed to Deno.serve. For another kind of server, it throws the reason why there is none. */
   handler: ((request: Request, info: object) => Response | Promise<Response>) | undefined;
   /** For a promise that never resolves, such as a server's end. It resolves only if the start of the copy waits for it. */
   released(what: string): Promise<void>;

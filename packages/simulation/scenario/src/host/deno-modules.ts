@@ -1,7 +1,7 @@
 // Lets Deno load kvorum beside a project whose configuration knows nothing of it. No import map is generated, so the project's own, its
 // workspace and its lock file stay in force. This file runs before any package can be imported.
 import { existsSync, readFileSync } from "node:fs";
-import module, { type LoadHookSync } from "node:module";
+import module, { type LoadHookSync, type ModuleHooks } from "node:module";
 import { pathToFileURL } from "node:url";
 
 /** kvorum's own modules: TypeScript in a clone, and bundles in the package. */
@@ -59,7 +59,7 @@ export function registerDenoHooks(): void {
       return { url: url.startsWith("file:") && !isEsModule(url) ? requiredUrl(id) : url, shortCircuit: true };
     },
   });
-  let loadHook = module.registerHooks?.({ load });
+  let loadHook: ModuleHooks | undefined = module.registerHooks?.({ load });
   // Under a load hook, Deno's require() compiles JSON and addons as JavaScript, and fails on the imports of an ES module.
   const apply = (loadRequired: () => void, self: unknown, values: []): void => {
     const suspended = loadHook;

@@ -3,6 +3,7 @@ import { Server } from "node:net";
 import process from "node:process";
 import { interceptCalls, replaceProperties } from "@kvorum/hook/host";
 import { type Copy, outsideScript, scriptContext } from "./context.ts";
+import { capturePlace } from "./describe-exception.ts";
 
 const DENO_PORT_DEFAULT = 8000;
 
@@ -54,13 +55,19 @@ function patchServers(deno: object | undefined): void {
       return outsideScript(real);
     });
   replace(deno, "serve", (copy, _, [options, second]) => {
-    copy.handler ??= [options, second, Object(options).handler].find((given) => typeof given === "function");
+    copy.handler = [options, second, Object(options).handler].find((given) => typeof given === "function");
     const server = { ...idleListener(options), finished: copy.released("Deno.serve"), shutdown: async () => {} };
     Object(options).onListen?.(server.addr);
     return server;
   });
   for (const name of ["listen", "listenTls"]) {
     replace(deno, name, (copy, _, [options]) => {
+      const place = capturePlace()() ?? "an unknown line";
+      copy.handler ??= () => {
+        throw new TypeError(
+          `app.fetch needs Deno.serve, but ${place} uses Deno.${name}; export the handler and call it`,
+        );
+      };
       const done = copy.released(`Deno.${name}`).then(() => ({ done: true }));
       return {
         ...idleListener(options),
