@@ -55,6 +55,8 @@ export const CLOCK_SAMPLES = 5;
 export const CLOCK_OFFSET_AGE_MS_MAX = 20_000;
 /** Per-datacenter timeout of a status poll, in ms: a paused node must not delay the others' results. */
 export const POLL_TIMEOUT_MS = 500;
+/** A poll of some nodes includes the others this often, in ms, to notice a failover that another command has made. */
+export const FULL_POLL_INTERVAL_MS = 1_000;
 /** One /healthz request on loopback. */
 export const HEALTH_TIMEOUT_MS = 1_000;
 /** Poll interval during a region move: well below the write pause being measured. */

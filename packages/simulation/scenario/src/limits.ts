@@ -254,6 +254,8 @@ export const CDF_POINTS = 100;
 
 /** Polling interval while a timeline step waits for its condition, in ms: a fifth of the shortest election. */
 export const CONDITION_POLL_MS = 50;
+/** The same on live nodes, whose CPU time each call takes, if the step does not wait for an election. */
+export const LIVE_CONDITION_POLL_MS = 250;
 /**
  * A region has caught up when it has applied what was committed this long ago, in ms: under load no replica is fully
  * current.

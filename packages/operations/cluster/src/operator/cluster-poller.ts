@@ -4,7 +4,7 @@ import type { DatacenterId, Region } from "@kvorum/base";
 import { findLeader } from "@kvorum/replica";
 import { type Topology, votersOf } from "@kvorum/wan";
 import type { Cluster, ClusterNode, ClusterNodeStatus } from "../cluster.ts";
-import { POLL_TIMEOUT_MS } from "../limits.ts";
+import { FULL_POLL_INTERVAL_MS, POLL_TIMEOUT_MS } from "../limits.ts";
 import { findNewest } from "./find-newest.ts";
 
 /** The result of one poll. */
@@ -26,27 +26,40 @@ export type PolledCluster = Pick<Cluster, "mode" | "nodes" | "clock" | "topology
 /** Polls the datacenters, with at most one request in flight to each. */
 export class ClusterPoller {
   readonly #cluster: PolledCluster;
-  readonly #underWay = new Map<DatacenterId, Promise<ClusterNodeStatus | null>>();
+  readonly #inFlight = new Map<DatacenterId, Promise<ClusterNodeStatus | null>>();
+  #fullPollAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(cluster: PolledCluster) {
     this.#cluster = cluster;
   }
 
-  /** Never rejects, and takes at most POLL_TIMEOUT_MS: a datacenter that has not responded by then counts as down. */
-  async poll(): Promise<PolledStatus> {
+  /**
+   * Never rejects, and takes at most POLL_TIMEOUT_MS: a datacenter that has not responded by then counts as down.
+   * @param needed a call takes CPU time from a live node, so the others are asked only once per FULL_POLL_INTERVAL_MS
+   */
+  async poll(needed?: readonly DatacenterId[]): Promise<PolledStatus> {
     const { mode, nodes, clock, topology } = this.#cluster;
     // Simulated nodes respond or fail at once, so they need no timeout.
     const answers = await (mode === "sim"
       ? Promise.all(nodes.map((node) => node.status().catch(() => null)))
-      : this.#askWithTimeout());
+      : this.#askWithTimeout(this.#select(needed)));
     return summarizeStatus(
       answers.filter((status) => status !== null),
       { topology, atMs: clock.nowMs() },
     );
   }
 
-  async #askWithTimeout(): Promise<readonly (ClusterNodeStatus | null)[]> {
+  #select(needed: readonly DatacenterId[] | undefined): readonly ClusterNode[] {
     const { nodes, clock } = this.#cluster;
+    if (needed !== undefined && clock.nowMs() < this.#fullPollAtMs + FULL_POLL_INTERVAL_MS) {
+      return nodes.filter(({ datacenter }) => needed.includes(datacenter));
+    }
+    this.#fullPollAtMs = clock.nowMs();
+    return nodes;
+  }
+
+  async #askWithTimeout(nodes: readonly ClusterNode[]): Promise<readonly (ClusterNodeStatus | null)[]> {
+    const { clock } = this.#cluster;
     const answered = new AbortController();
     const timeout = clock.sleepUntil(clock.nowMs() + POLL_TIMEOUT_MS, answered.signal).then(() => null);
     const answers = await Promise.all(nodes.map((node) => Promise.race([this.#ask(node), timeout])));
@@ -57,12 +70,12 @@ export class ClusterPoller {
   #ask(node: ClusterNode): Promise<ClusterNodeStatus | null> {
     const { datacenter } = node;
     const asked =
-      this.#underWay.get(datacenter) ??
+      this.#inFlight.get(datacenter) ??
       node
         .status()
         .catch(() => null)
-        .finally(() => this.#underWay.delete(datacenter));
-    this.#underWay.set(datacenter, asked);
+        .finally(() => this.#inFlight.delete(datacenter));
+    this.#inFlight.set(datacenter, asked);
     return asked;
   }
 }

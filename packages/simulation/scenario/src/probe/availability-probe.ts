@@ -2,7 +2,7 @@
 //
 // Outages are derived from its samples. The timeout is short enough that a write without a leader fails quickly, which
 // resolves an outage to the probe interval, and long enough that no healthy write exceeds it.
-import { type ErrorCode, KvorumError, parseRegion, type Region } from "@kvorum/base";
+import { type DatacenterId, type ErrorCode, KvorumError, parseRegion, type Region } from "@kvorum/base";
 import { type ClusterKv, ClusterPoller, type PolledCluster } from "@kvorum/cluster";
 import { createLatencyMatrix, relayOrder } from "@kvorum/wan";
 import {
@@ -28,6 +28,8 @@ export interface AvailabilityProbeOptions {
   readonly everyMs: number;
   /** The timeout of a write. Null: the shortest that no healthy write exceeds. */
   readonly timeoutMs: number | null;
+  /** The datacenters that the run is making voters, or has made so. */
+  readonly failoverTargets?: () => readonly DatacenterId[];
 }
 
 /** The shortest timeout that no healthy write exceeds, at this distance from the primary region. */
@@ -44,7 +46,7 @@ export class AvailabilityProbe {
   readonly #samples: AvailabilitySample[] = [];
   #client: ClusterKv | null = null;
   #timeoutMs: number;
-  #isLooking = false;
+  #isPolling = false;
   #originAtMs = 0;
 
   constructor(options: AvailabilityProbeOptions, context: WorkloadContext, cluster: PolledCluster) {
@@ -115,11 +117,11 @@ export class AvailabilityProbe {
    * its writes, which are slow but available.
    */
   async #poll(): Promise<void> {
-    if (!this.#isLooking) {
-      this.#isLooking = true;
-      const { primaryRegion } = await this.#statusPoller.poll();
+    if (this.#options.timeoutMs === null && !this.#isPolling) {
+      this.#isPolling = true;
+      const { primaryRegion } = await this.#statusPoller.poll(this.#options.failoverTargets?.() ?? []);
       this.#timeoutMs = Math.max(this.#timeoutMs, this.#timeoutMsTo(primaryRegion));
-      this.#isLooking = false;
+      this.#isPolling = false;
     }
   }
 }

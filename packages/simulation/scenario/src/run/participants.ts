@@ -1,5 +1,5 @@
 // The workload drivers, the probes and the script of a run, with their clients. They are opened and closed together.
-import { type ClientId, createPrng, KvorumError, type Prng, parseRegion } from "@kvorum/base";
+import { type ClientId, createPrng, type DatacenterId, KvorumError, type Prng, parseRegion } from "@kvorum/base";
 import type { Cluster, ClusterKv } from "@kvorum/cluster";
 import { OPERATION_TIMEOUT_MS, UNSCALED } from "../limits.ts";
 import { AvailabilityProbe } from "../probe/availability-probe.ts";
@@ -27,6 +27,7 @@ export interface ParticipantsOptions {
   readonly seed: number;
   readonly isSampled: boolean;
   readonly hasPlay: boolean;
+  readonly failoverTargets: () => readonly DatacenterId[];
   readonly signal: AbortSignal;
 }
 
@@ -54,7 +55,7 @@ export class Participants {
   constructor(options: ParticipantsOptions) {
     this.#options = options;
     this.reads = new EventualReads(options.cluster.clock);
-    const { scenario, recorder } = options;
+    const { scenario, recorder, failoverTargets } = options;
     const clientRegions = scenario.workloads.map(({ clientRegion }) => parseRegion(clientRegion));
     for (const region of [...clientRegions, ...options.cluster.topology.regions.map((placement) => placement.region)]) {
       recorder.addRegion(region);
@@ -74,7 +75,9 @@ export class Participants {
     const context = this.#contextFor("probe", { isProbe: true, isAlwaysIsolated: true });
     this.visibility = timeToVisible === undefined ? null : new VisibilityProbe(timeToVisible, context);
     this.availability =
-      availability === undefined ? null : new AvailabilityProbe(availability, context, options.cluster);
+      availability === undefined
+        ? null
+        : new AvailabilityProbe({ ...availability, failoverTargets }, context, options.cluster);
   }
 
   /**

@@ -175,6 +175,7 @@ class Run {
       isolation: options.isolation,
       isSampled: controls !== undefined,
       hasPlay: options.play !== undefined,
+      failoverTargets: () => this.#timeline.failoverTargets,
     });
     this.#timeline = new Timeline({
       steps: scenario.timeline,

@@ -25,7 +25,7 @@ function seen({ atMs = 0, term = 1, committed = 0, applied = {} }: Seen): Polled
 }
 
 function conditionOf(condition: Condition, before: PolledStatus | null = null): (polled: PolledStatus) => boolean {
-  return createCondition({ condition, topology, before, hasFaultEnded: (name) => name === "ended" });
+  return createCondition({ condition, topology, before });
 }
 
 const FRANKFURT = { "europe-west3-a": 90, "europe-west3-b": 95 };
@@ -59,9 +59,4 @@ test("condition: a region is behind by what its furthest datacenter lacks", () =
   expect(behind(seen({ committed: 104, applied: FRANKFURT }))).toBe(false);
   expect(behind(seen({ committed: 105, applied: FRANKFURT }))).toBe(true);
   expect(behind(seen({ term: null, applied: FRANKFURT }))).toBe(false);
-});
-
-test("condition: fault-ended identifies the fault by name", () => {
-  expect(conditionOf({ event: "fault-ended", fault: "ended" })(seen({}))).toBe(true);
-  expect(conditionOf({ event: "fault-ended", fault: "other" })(seen({}))).toBe(false);
 });

@@ -6,11 +6,10 @@ import { CAUGHT_UP_WITHIN_MS } from "../limits.ts";
 import type { Condition } from "../schema/timeline-schema.ts";
 
 export interface ConditionOptions {
-  readonly condition: Condition;
+  readonly condition: Exclude<Condition, { event: "fault-ended" }>;
   readonly topology: Topology;
   /** The status when the previous step injected its fault; null if there is no such step or injection. */
   readonly before: PolledStatus | null;
-  readonly hasFaultEnded: (name: string) => boolean;
 }
 
 /** How a report and an error name it. */
@@ -38,7 +37,7 @@ export function describeCondition(condition: Condition): string {
  * datacenter of the region, or of all learners, lacks the given number of committed entries.
  */
 export function createCondition(options: ConditionOptions): (polled: PolledStatus) => boolean {
-  const { condition, topology, hasFaultEnded } = options;
+  const { condition, topology } = options;
   let before = options.before;
   const commits: { readonly atMs: number; readonly index: number }[] = [];
   switch (condition.event) {
@@ -62,8 +61,6 @@ export function createCondition(options: ConditionOptions): (polled: PolledStatu
         const reached = condition.region === undefined ? Math.min(...applied) : Math.max(...applied);
         return polled.leader !== null && polled.leader.commitIndex - reached >= condition.entries;
       };
-    case "fault-ended":
-      return () => hasFaultEnded(condition.fault);
   }
 }
 

@@ -69,7 +69,7 @@ export function targetsOf(
   return datacentersOf(topology).filter((id) => isHealthy(id) && (canSpareVoter || !polled.voters.includes(id)));
 }
 
-/** Only lost disks are guarded. The leader is listed several times, so it gets about 40 % of the faults. */
+/** A fault may break the quorum, unless it loses a disk. The leader is listed several times, so it gets about 40 % of the faults. */
 function chaosTargetsOf(drawn: DrawnFault, state: ClusterState): readonly DatacenterId[] {
   const { leader, statuses } = state.polled;
   const targets = faultKind(drawn.kind).losesDisk

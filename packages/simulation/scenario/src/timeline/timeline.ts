@@ -2,11 +2,12 @@
 //
 // Steps run concurrently. A conditional step waits for the previous step's first injection, then for its condition.
 
-import type { Prng } from "@kvorum/base";
+import type { DatacenterId, Prng } from "@kvorum/base";
 import { KvorumError } from "@kvorum/base";
 import {
   type Cluster,
   ClusterPoller,
+  datacentersIn,
   type FaultAction,
   type FaultEffect,
   FaultRunner,
@@ -19,7 +20,7 @@ import {
   resolveFault,
 } from "@kvorum/cluster";
 import type { FailoverRow, FaultRow } from "@kvorum/report";
-import { CONDITION_POLL_MS } from "../limits.ts";
+import { CONDITION_POLL_MS, LIVE_CONDITION_POLL_MS } from "../limits.ts";
 import { placesIn } from "../schema/find-place.ts";
 import type { Condition, TimelineStep } from "../schema/timeline-schema.ts";
 import { createCondition, describeCondition } from "./condition.ts";
@@ -76,6 +77,12 @@ export class Timeline {
     return this.faults
       .filter(({ endedAtMs, failure }) => endedAtMs === null && failure === null)
       .map(({ name, kind, target }) => name ?? `${kind} ${target}`);
+  }
+
+  /** The datacenters that the latest failover makes voters, from its start on. */
+  get failoverTargets(): readonly DatacenterId[] {
+    const region = this.#rows.findLast(({ kind }) => kind === "failover")?.target;
+    return datacentersIn(this.#options.cluster.topology, region ?? null);
   }
 
   /** The next scheduled injection or healing, in ms since the start of the load. */
@@ -186,19 +193,29 @@ export class Timeline {
     condition: Condition,
     { before, signal }: { readonly before: PolledStatus | null; readonly signal: AbortSignal },
   ): Promise<boolean> {
-    const holds = createCondition({
-      condition,
-      topology: this.#options.cluster.topology,
-      before,
-      hasFaultEnded: (name) => this.#rows.some((row) => row.name === name && row.state.endedAtMs !== null),
-    });
+    if (condition.event === "fault-ended") {
+      const hasEnded = (): boolean =>
+        this.#rows.some(({ name, state }) => name === condition.fault && state.endedAtMs !== null);
+      while (!signal.aborted && !hasEnded()) {
+        await this.#clock.sleepUntil(this.#clock.nowMs() + CONDITION_POLL_MS, signal);
+      }
+      return !signal.aborted;
+    }
+    const isMet = createCondition({ condition, topology: this.#options.cluster.topology, before });
+    const isAboutLeader = condition.event === "leader-elected" || condition.event === "leader-lost";
+    let needed: readonly DatacenterId[] | undefined;
     this.#backlogConditions += Number(condition.event === "behind");
     while (!signal.aborted) {
-      if (holds(await this.#statusPoller.poll())) {
+      const polled = await this.#statusPoller.poll(needed);
+      if (isMet(polled)) {
         this.#backlogConditions -= Number(condition.event === "behind");
         return true;
       }
-      await this.#clock.sleepUntil(this.#clock.nowMs() + CONDITION_POLL_MS, signal);
+      needed = isAboutLeader ? [...polled.voters, ...this.failoverTargets] : undefined;
+      await this.#clock.sleepUntil(
+        this.#clock.nowMs() + (isAboutLeader ? CONDITION_POLL_MS : this.#pollIntervalMs),
+        signal,
+      );
     }
     return false;
   }
@@ -217,7 +234,7 @@ export class Timeline {
           await this.#hold(action, step, polled, context);
           break;
         }
-        await this.#clock.sleepUntil(this.#clock.nowMs() + CONDITION_POLL_MS, signal);
+        await this.#clock.sleepUntil(this.#clock.nowMs() + this.#pollIntervalMs, signal);
       }
     }
   }
@@ -323,6 +340,10 @@ export class Timeline {
       ...labelPlannedFault(fault),
       state,
     });
+  }
+
+  get #pollIntervalMs(): number {
+    return this.#options.cluster.mode === "live" ? LIVE_CONDITION_POLL_MS : CONDITION_POLL_MS;
   }
 
   get #elapsedMs(): number {
