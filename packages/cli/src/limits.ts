@@ -109,3 +109,6 @@ export const ARCHIVE_RETENTION_MS_MIN = 60_000;
 
 /** A sampled run keeps about 150 MB of objects. With V8's default, garbage would add up to three times as much. */
 export const SAMPLED_HEAP_GROWTH_PERCENT = 100;
+
+/** For --processes: more than any topology has datacenters. */
+export const PROCESSES_MAX = 1_000;

@@ -1,9 +1,9 @@
-// The entry point of the datacenter process: settings, startup, signals and exit code.
+// The entry point of a process that runs one datacenter or several: settings, startup, signals and exit code.
 import { once } from "node:events";
 import { ERROR_CODES, KvorumError } from "@kvorum/base";
 import { reserveLookupThreads } from "@kvorum/protocol";
 import { CONTROL_DIRECTORY_VARIABLE, obeyControlFiles } from "@kvorum/runtime/platform";
-import { destination, type Logger, pino } from "pino";
+import { destination, type Level, type Logger, pino } from "pino";
 import { type NodeConfig, readConfig, USAGE } from "./config.ts";
 import { flagsHelp } from "./config-help.ts";
 import { SIGNAL_REPEAT_MS, STOP_MS_MAX } from "./limits.ts";
@@ -17,6 +17,15 @@ const UNWRITTEN_BYTES_MAX = 1024 * 1024;
 
 const STOP_SIGNALS = ["SIGTERM", "SIGINT"] as const;
 
+/** Stands between the flags of datacenters that share this process. */
+const SEPARATOR = "--and";
+
+interface Datacenter {
+  readonly config: NodeConfig;
+  readonly logger: Logger;
+  readonly supervisor: Supervisor;
+}
+
 /**
  * Runs until SIGTERM, SIGINT or the exit of its parent command, then shuts down gracefully. A second signal exits
  * immediately. A failure prints one line on stderr and exits with its error's exit code (base/errors.ts).
@@ -27,30 +36,41 @@ export async function main(args: readonly string[]): Promise<void> {
     return;
   }
   try {
-    await run(() => readConfig(args, process.env));
+    await run(splitFlags(args));
   } catch (error) {
     fail(error);
   }
 }
 
-async function run(configOf: () => NodeConfig): Promise<void> {
-  const config = configOf();
-  reserveLookupThreads(config.peers.map(({ grpc }) => grpc.replace(/:\d+$/, "")));
-  const logger = createLogger(config);
-  const fatal = (error: unknown): void => {
-    logger.fatal({ err: error }, "exiting: no further writes can be acknowledged");
+function splitFlags(args: readonly string[]): readonly (readonly string[])[] {
+  const end = args.indexOf(SEPARATOR);
+  return end < 0 ? [args] : [args.slice(0, end), ...splitFlags(args.slice(end + 1))];
+}
+
+async function run(flagLists: readonly (readonly string[])[]): Promise<void> {
+  const sharesProcess = flagLists.length > 1;
+  const onFatal = (error: unknown): void => {
+    logToAll(datacenters, "fatal", { err: error }, "exiting: no further writes can be acknowledged");
     fail(error);
   };
-  const node = new Supervisor({ readConfig: configOf, logger, onFatal: fatal });
-  process.on("uncaughtException", (error) => node.fail(error));
-  process.on("unhandledRejection", (error) => node.fail(error));
+  const datacenters = flagLists.map((flags): Datacenter => {
+    const configOf = (): NodeConfig => ({ ...readConfig(flags, process.env), sharesProcess });
+    const config = configOf();
+    reserveLookupThreads(config.peers.map(({ grpc }) => grpc.replace(/:\d+$/, "")));
+    const logger = createLogger(config);
+    return { config, logger, supervisor: new Supervisor({ readConfig: configOf, logger, onFatal }) };
+  });
+  // An uncaught error does not say which of several states to repair.
+  const onUncaught = sharesProcess ? onFatal : (error: unknown): void => datacenters[0]?.supervisor.fail(error);
+  process.on("uncaughtException", onUncaught);
+  process.on("unhandledRejection", onUncaught);
   // Fires only if the process was started with an IPC channel.
   const launcherGone = once(process, "disconnect");
-  await node.start(config);
+  await Promise.all(datacenters.map(({ supervisor, config }) => supervisor.start(config)));
   let stoppingSinceMs: number | null = null;
   const stopFor = (reason: string): void => {
     stoppingSinceMs = performance.now();
-    void stop(node, logger, reason);
+    void stop(datacenters, reason);
   };
   void launcherGone.then(() => {
     if (stoppingSinceMs === null) {
@@ -61,7 +81,7 @@ async function run(configOf: () => NodeConfig): Promise<void> {
     if (stoppingSinceMs === null) {
       stopFor(signal);
     } else if (performance.now() - stoppingSinceMs >= SIGNAL_REPEAT_MS) {
-      logger.warn({ signal }, "exiting immediately; everything acknowledged is on disk");
+      logToAll(datacenters, "warn", { signal }, "exiting immediately; everything acknowledged is on disk");
       process.exit(ERROR_CODES.internal.exitCode);
     }
   };
@@ -74,15 +94,27 @@ async function run(configOf: () => NodeConfig): Promise<void> {
   }
 }
 
-async function stop(node: { stop(): Promise<void> }, logger: Logger, reason: string): Promise<void> {
-  logger.info({ reason }, "stopping");
+async function stop(datacenters: readonly Datacenter[], reason: string): Promise<void> {
+  logToAll(datacenters, "info", { reason }, "stopping");
   setTimeout(() => {
-    logger.error({ stopMsMax: STOP_MS_MAX }, "shutdown timed out, exiting; everything acknowledged is on disk");
+    logToAll(
+      datacenters,
+      "error",
+      { stopMsMax: STOP_MS_MAX },
+      "shutdown timed out, exiting; everything acknowledged is on disk",
+    );
     process.exit(ERROR_CODES.internal.exitCode);
   }, STOP_MS_MAX).unref();
-  await node.stop();
-  logger.info("stopped");
+  await Promise.all(datacenters.map(({ supervisor }) => supervisor.stop()));
+  logToAll(datacenters, "info", {}, "stopped");
   process.exit(0);
+}
+
+/** For the events of the process. Each datacenter has its own log. */
+function logToAll(datacenters: readonly Datacenter[], level: Level, details: object, message: string): void {
+  for (const { logger } of datacenters) {
+    logger[level](details, message);
+  }
 }
 
 function fail(error: unknown): never {

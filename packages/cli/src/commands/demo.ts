@@ -3,10 +3,11 @@ import { shellWord } from "@kvorum/base";
 import type { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { OutputOptions } from "../frame/run-command.ts";
-import { CliCommand, seedOption, TOPOLOGY_HELP } from "../input/options.ts";
+import { CliCommand, processesOption, seedOption, TOPOLOGY_HELP } from "../input/options.ts";
 
 interface DemoOptions extends OutputOptions {
   readonly topology?: string;
+  readonly processes?: number;
   readonly out?: string;
   readonly seed?: number;
 }
@@ -16,6 +17,7 @@ export function createDemoCommand(context: CliContext): Command {
     .description("start a multi-region cluster, measure replication lag and write a report")
     .option("--topology <file or name>", `${TOPOLOGY_HELP} (default: deploy)`)
     .option("--out <dir>", "output directory for report.json and report.html (default: reports/replication-lag)")
+    .addOption(processesOption())
     .addOption(seedOption())
     .sharedOptions("json")
     .examples(
@@ -27,7 +29,8 @@ export function createDemoCommand(context: CliContext): Command {
       const { LAG_SCENARIO_FILE, runScenarioCommand } = await import("../scenario/scenario-command.ts");
       const seed = options.seed === undefined ? "" : ` --seed ${options.seed}`;
       const topology = options.topology === undefined ? "" : ` --topology ${shellWord(options.topology)}`;
-      const command = `npx kvorum demo${topology}${seed}`;
+      const processes = options.processes === undefined ? "" : ` --processes ${options.processes}`;
+      const command = `npx kvorum demo${topology}${seed}${processes}`;
       await runScenarioCommand(context, { ...options, on: "live", file: LAG_SCENARIO_FILE, command });
     });
 }

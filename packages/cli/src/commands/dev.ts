@@ -6,7 +6,7 @@ import { DATA_DIRECTORY_DEFAULT } from "../dev/limits.ts";
 import type { DevOptions } from "../dev/run-dev.ts";
 import type { CliContext, ExitCode } from "../frame/cli-context.ts";
 import { runInterruptible } from "../frame/run-command.ts";
-import { CliCommand, collect, integerBetween, TOPOLOGY_HELP } from "../input/options.ts";
+import { CliCommand, collect, integerBetween, processesOption, TOPOLOGY_HELP } from "../input/options.ts";
 import { PORT_MAX } from "../limits.ts";
 
 export function createDevCommand(context: CliContext): Command {
@@ -28,6 +28,7 @@ export function createDevCommand(context: CliContext): Command {
       "where the cluster keeps its data between runs; the default links to a directory outside the project",
       DATA_DIRECTORY_DEFAULT,
     )
+    .addOption(processesOption())
     .option(
       "--port <number>",
       "the port of the first copy; the others follow (default: free ports from 8000)",

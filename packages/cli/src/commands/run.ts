@@ -4,7 +4,7 @@ import type { SeedRange } from "@kvorum/simulator/corpus";
 import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { CliCommand, seedOption, seedsOption } from "../input/options.ts";
+import { CliCommand, processesOption, seedOption, seedsOption } from "../input/options.ts";
 
 interface RunOptions extends OutputOptions {
   readonly out?: string;
@@ -12,6 +12,7 @@ interface RunOptions extends OutputOptions {
   readonly seed?: number;
   readonly seeds?: SeedRange;
   readonly cluster?: string;
+  readonly processes?: number;
   readonly history?: string;
   readonly strict?: boolean;
 }
@@ -30,6 +31,7 @@ export function createRunCommand(context: CliContext): Command {
       "--cluster <dir>",
       "use a running cluster instead of a new one: its directory, `compose`, or a JSON cluster file",
     )
+    .addOption(processesOption())
     .option("--history <file>", "write the clients' operation log (not a cluster's history) as JSON lines")
     .addOption(seedOption())
     .addOption(
@@ -71,19 +73,23 @@ async function run(context: CliContext, names: readonly string[], options: RunOp
   const clock = options.on === "sim" ? " --on sim" : "";
   const seed = options.seed === undefined ? "" : ` --seed ${options.seed}`;
   const cluster = options.cluster === undefined ? "" : ` --cluster ${shellWord(options.cluster)}`;
+  const processes = options.processes === undefined ? "" : ` --processes ${options.processes}`;
   await runScenarioCommand(context, {
     ...options,
     file,
-    command: `npx kvorum run ${shellWord(name)}${clock}${seed}${cluster}`,
+    command: `npx kvorum run ${shellWord(name)}${clock}${seed}${cluster}${processes}`,
   });
 }
 
-function contradictionOf(names: readonly string[], { on, seeds, cluster }: RunOptions): string | null {
+function contradictionOf(names: readonly string[], { on, seeds, cluster, processes }: RunOptions): string | null {
   if (names.length > 1 && seeds === undefined) {
     return "running several scenarios requires --on sim and --seeds, such as --seeds 1..1";
   }
   if (on === "live" && seeds !== undefined) {
     return "--seeds needs --on sim: live runs take real time";
+  }
+  if (on === "sim" && processes !== undefined) {
+    return "--on sim starts no processes: omit --processes";
   }
   return on === "sim" && cluster !== undefined ? "--on sim creates its own cluster: omit --cluster" : null;
 }

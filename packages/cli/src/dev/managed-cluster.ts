@@ -19,6 +19,7 @@ import { DATA_DIRECTORY_DEFAULT } from "./limits.ts";
 export interface ManagedClusterOptions {
   readonly topology: Topology;
   readonly dataDirectory: string;
+  readonly processes: number | undefined;
   readonly signal: AbortSignal;
   /** Receives a function that kills the nodes, as soon as there are any. */
   readonly onKillable: (kill: () => void) => void;
@@ -34,7 +35,7 @@ export async function startManagedCluster(
   context: CliContext,
   options: ManagedClusterOptions,
 ): Promise<ManagedCluster> {
-  const { topology, dataDirectory, signal, onKillable } = options;
+  const { topology, dataDirectory, processes, signal, onKillable } = options;
   const named = resolve(context.directory, dataDirectory);
   const isNew = !existsSync(followDataLink(named));
   const { progress } = context;
@@ -43,8 +44,16 @@ export async function startManagedCluster(
       await linkDataDirectory(named, basename(context.directory));
     }
     const { record } = await launchCluster({
-      ...{ startDirectory: context.directory, topology, dataDirectory, signal },
-      ...{ seed: 1, wan: true, adversaryBoundMs: null, settings: {}, detached: false },
+      startDirectory: context.directory,
+      topology,
+      dataDirectory,
+      processes,
+      signal,
+      seed: 1,
+      wan: true,
+      adversaryBoundMs: null,
+      settings: {},
+      detached: false,
       onProgress: progress.show,
       onRecord: (started) => onKillable(() => killNow(started)),
     });

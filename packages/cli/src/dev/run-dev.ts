@@ -42,6 +42,7 @@ export interface DevOptions extends OutputOptions, BaselineOptions {
   readonly cluster?: string;
   readonly topology: string;
   readonly data: string;
+  readonly processes?: number;
   readonly port?: number;
   readonly out?: string;
   readonly maxRoundTrips?: number;
@@ -164,6 +165,7 @@ async function startOwnCluster(
     dataDirectory: temporary === undefined ? options.data : join(temporary, "data"),
     signal: interruption.signal,
     onKillable,
+    processes: options.processes,
   });
   opened.use(own);
   if (!isTemporary && own.isNew) {

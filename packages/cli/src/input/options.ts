@@ -3,6 +3,7 @@
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import type { SeedRange, Shard } from "@kvorum/simulator/corpus";
 import { SEEDS_MAX } from "@kvorum/simulator/limits";
+import { PROCESSES_MAX } from "../limits.ts";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { OPERATION_TIMEOUT_MS_MAX, TRANSFER_TIMEOUT_MS } from "../limits.ts";
 import { wholeMsBetween } from "./duration-argument.ts";
@@ -52,6 +53,15 @@ function timeoutOption(description: string, defaultMs: number): Option {
 
 export function seedOption(): Option {
   return new Option("--seed <number>", "random seed of the run").argParser(integerBetween(0, Number.MAX_SAFE_INTEGER));
+}
+
+export function processesOption(): Option {
+  return new Option(
+    "--processes <count>",
+    "let the datacenters share this many processes, to save CPU time and memory (default: one each)",
+  )
+    .argParser(integerBetween(1, PROCESSES_MAX))
+    .conflicts("cluster");
 }
 
 const SEED_RANGE = /^(\d{1,15})\.\.(\d{1,15})$/;

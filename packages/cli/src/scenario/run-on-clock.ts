@@ -14,7 +14,7 @@ import {
 } from "@kvorum/scenario";
 import { explainRefusal, runOnExistingCluster } from "@kvorum/scenario/isolation";
 import type { LoadedScenario } from "@kvorum/scenario/loading";
-import { requireCapabilities } from "@kvorum/scenario/loading";
+import { requireCapabilities, signalledDatacenters } from "@kvorum/scenario/loading";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { isPageWanted } from "../console/console-address.ts";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -26,6 +26,8 @@ export interface ClockedRun {
   readonly loaded: LoadedScenario;
   /** Replaces the scenario's own. */
   readonly seed: number | undefined;
+  /** How many processes the datacenters of a new live cluster share. */
+  readonly processes?: number | undefined;
   /** The command that reproduces the run. */
   readonly command: string;
   readonly interruption: Interruption;
@@ -79,10 +81,16 @@ export async function runLive(context: CliContext, run: ClockedRun, named: strin
   }
   const { scenario, topology } = run.loaded;
   const { onMessage = () => {} } = run;
+  const unshared = signalledDatacenters(scenario.timeline, topology);
+  if (run.processes !== undefined && unshared.length > 0) {
+    run.onWarning?.(`these keep a process each, because the timeline may kill or pause them: ${unshared.join(", ")}`);
+  }
   await using temporary = await TemporaryCluster.start({
     topology,
     seed: run.seed ?? scenario.seed,
     wan: true,
+    processes: run.processes,
+    unshared,
     settings: settingsOf(scenario),
     interruption: run.interruption,
     onProgress: onMessage,

@@ -35,6 +35,8 @@ export interface ScenarioOptions extends OutputOptions {
   readonly strict?: boolean;
   /** Run on this cluster instead of one of its own. */
   readonly cluster?: string | undefined;
+  /** How many processes the datacenters of a new live cluster share. */
+  readonly processes?: number | undefined;
   /** Replaces the regions of the built-in lag scenario. */
   readonly topology?: string | undefined;
   /** File for the run's history, relative to the working directory. */
@@ -67,6 +69,7 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
     const run: ClockedRun = {
       loaded,
       seed: options.seed,
+      processes: options.processes,
       command: options.command,
       interruption,
       onProgress: (progress) => view.show(progress),

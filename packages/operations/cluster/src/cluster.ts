@@ -25,6 +25,8 @@ export interface Cluster extends AsyncDisposable {
   readonly topology: Topology;
   readonly clock: ClusterClock;
   readonly nodes: readonly ClusterNode[];
+  /** The datacenters of each process that had several when the cluster was opened. Only a cluster of local processes has a list. */
+  readonly sharedProcesses?: readonly (readonly DatacenterId[])[] | null;
   /** Only a simulated cluster has these. */
   readonly sampling?: SamplingControls | undefined;
   /** The status of all datacenters; an unresponsive one is reported as down. */

@@ -119,6 +119,7 @@ export { NODE_PROGRAM } from "./live/processes/node-process.ts";
 export { PROCESS_SITE } from "./live/processes/process-site.ts";
 export { ProjectAddress } from "./live/processes/project-address.ts";
 export { writeClusterRecord } from "./live/processes/record-file.ts";
+export { findSharedProcesses } from "./live/processes/shared-processes.ts";
 export { removePointers } from "./live/processes/started-clusters.ts";
 export { killNow, removeCluster, runningDatacenters, type StoppedCluster } from "./live/processes/stop-cluster.ts";
 export { TemporaryCluster, type TemporaryClusterOptions } from "./live/processes/temporary-cluster.ts";

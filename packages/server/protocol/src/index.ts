@@ -83,6 +83,7 @@ export {
   PAUSE_MS_MAX,
   SESSION_FRAME_BYTES,
   STREAM_WINDOW_BYTES,
+  THREAD_POOL_SIZE_DEFAULT,
   TRACED_INDEXES_MAX,
 } from "./limits.ts";
 export {

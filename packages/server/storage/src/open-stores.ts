@@ -12,7 +12,7 @@ import { volumeOf } from "./disk/volume.ts";
 import { LmdbBranchStore } from "./lmdb/branch-store.ts";
 import type { StateOrigin } from "./lmdb/state-directories.ts";
 import { LmdbStateStore } from "./lmdb/state-store.ts";
-import { createQuickFlush, type Flush } from "./log-file/flush.ts";
+import { createQuickFlush, type Flush, flushOnThread } from "./log-file/flush.ts";
 import { FlushDelay } from "./log-file/flush-delay.ts";
 import type { FileLogStore } from "./log-file/log-store.ts";
 import { openLog } from "./log-file/open-log.ts";
@@ -24,6 +24,8 @@ export interface LmdbStoresOptions {
   readonly identity: DataIdentity;
   /** The replica has no peers, so a flush need not wait for outgoing messages (log-file/flush.ts). Default: false. */
   readonly isAlone?: boolean;
+  /** Other datacenters use this event loop, so a flush must never block it. Default: false. */
+  readonly sharesProcess?: boolean;
   /** Makes the log's flushes slow on request. Closing the stores removes its delay. */
   readonly flushDelay?: FlushDelay;
 }
@@ -53,7 +55,7 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
   const directory = await openDataDirectory(options.directory, options.identity);
   const opened = new AsyncDisposableStack();
   try {
-    let chosenFlush = createQuickFlush({ hasPeers: options.isAlone !== true });
+    let chosenFlush = options.sharesProcess ? flushOnThread : createQuickFlush({ hasPeers: options.isAlone !== true });
     const { flushDelay = new FlushDelay() } = options;
     const flush: Flush = (descriptor) => flushDelay.before(() => chosenFlush(descriptor));
     const onClosing = (): void => {

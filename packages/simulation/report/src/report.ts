@@ -236,6 +236,8 @@ export const reportSchema = z
     busy: z.string().optional(),
     /** Absent on virtual time. */
     scheduling: schedulingSchema.optional(),
+    /** The datacenters of each process that had several (--processes). Absent if none had. */
+    sharedProcesses: z.array(z.array(z.string()).readonly()).readonly().optional(),
     /** Set in a sampled run: the scenario's duration over the simulated time, rounded up. */
     scale: countOf.optional(),
     /** What limits the meaning of the results; absent if nothing does. */

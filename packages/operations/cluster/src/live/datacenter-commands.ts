@@ -12,6 +12,7 @@ import {
 import type { ClusterRecord } from "./cluster-record.ts";
 import { LiveMemberOperator } from "./live-member-operator.ts";
 import { addProcess, discardProcess, isMember } from "./processes/change-datacenters.ts";
+import { requireOwnProcesses } from "./processes/shared-processes.ts";
 import { withLock } from "./with-lock.ts";
 
 type AddRequest = Admission & { readonly region: string | undefined };
@@ -73,6 +74,7 @@ export function removeDatacenter(
   run: Run,
 ): Promise<RemovalResult> {
   return withRecord(known, run, async (record) => {
+    requireOwnProcesses(record, [removal.datacenter], "remove");
     using operator = new LiveMemberOperator(record);
     const onRemoved = (): Promise<void> => discardProcess(record, removal.datacenter, run);
     return await removeMember(operator, record.site.kind === "hosts" ? removal : { ...removal, onRemoved }, run);

@@ -53,6 +53,7 @@ import { readStatusOver } from "./cluster-status.ts";
 import { LiveOperator } from "./failover/live-operator.ts";
 import { type FailoverRun, failOverAsPlanned, recordPrimaryRegion } from "./failover/planned-failover.ts";
 import { liveClock } from "./live-clock.ts";
+import { findSharedProcesses, requireOwnProcesses } from "./processes/shared-processes.ts";
 
 /** Closing it closes its connections; the cluster keeps running. */
 export class LiveCluster implements Cluster {
@@ -60,6 +61,7 @@ export class LiveCluster implements Cluster {
   readonly topology: Topology;
   readonly clock: ClusterClock = liveClock;
   readonly nodes: readonly ClusterNode[];
+  readonly sharedProcesses: readonly (readonly DatacenterId[])[] | null;
   readonly #initial: ClusterRecord;
   readonly #connections: ClusterConnections;
   /** Resolves when all settings requested so far have been sent. Never rejects. */
@@ -71,6 +73,7 @@ export class LiveCluster implements Cluster {
 
   constructor(record: ClusterRecord) {
     this.topology = record.topology;
+    this.sharedProcesses = findSharedProcesses(record);
     this.#initial = record;
     this.#connections = new ClusterConnections(record);
     this.nodes = record.datacenters.map((node) => this.#nodeOf(node));
@@ -187,6 +190,7 @@ export class LiveCluster implements Cluster {
       }),
       ...(setWallOffset && {
         setWallOffset: async (datacenters, offsetMs) => {
+          requireOwnProcesses(this.record, datacenters, "step the clock of");
           await this.#each(datacenters, (_, record, node) => setWallOffset(record, node, offsetMs));
           const running = await this.#only(datacenters, (state) => state !== "gone");
           await this.faultControls(run).restart(running, { stopFirst: true });
@@ -196,6 +200,7 @@ export class LiveCluster implements Cluster {
       changeLinks: (change) => this.#inOrder(() => configureWan(this.record, change)),
       slowDisks: (datacenters, flushMs) => this.#inOrder(() => configureDisks(this.record, datacenters, flushMs)),
       kill: async (datacenters) => {
+        requireOwnProcesses(this.record, datacenters, "kill");
         const alive = await this.#only(datacenters, (state) => state !== "gone");
         await this.#each(alive, (site, record, node) => site.kill(record, node));
       },
@@ -207,10 +212,12 @@ export class LiveCluster implements Cluster {
       },
       restart: async (datacenters, { stopFirst }) => {
         const meant = await this.#only(datacenters, (state) => stopFirst || this.#isOnHosts || state === "gone");
+        requireOwnProcesses(this.record, meant, "restart");
         await this.#each(meant, (site, record, node) => site.restart(record, node, signal));
         await this.#catchUp(meant);
       },
       wipe: async (datacenters) => {
+        requireOwnProcesses(this.record, datacenters, "wipe");
         await this.#each(datacenters, (site, record, node) => site.wipe(record, node, signal));
         await this.#catchUp(datacenters);
       },
@@ -224,6 +231,7 @@ export class LiveCluster implements Cluster {
   }
 
   async #pause(datacenters: readonly DatacenterId[], { forMs = HOST_PAUSE_MS_DEFAULT }: FaultRun): Promise<void> {
+    requireOwnProcesses(this.record, datacenters, "pause");
     await this.#each(datacenters, (site, record, node) => site.pause(record, node, forMs));
     if (this.#isOnHosts) {
       this.#deafUntilMs = Math.max(this.#deafUntilMs, this.clock.nowMs() + forMs);

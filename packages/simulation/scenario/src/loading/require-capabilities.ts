@@ -2,20 +2,18 @@
 // measured.
 
 import { KvorumError, type Region } from "@kvorum/base";
-import { type ClusterRecord, type FaultName, faultKind } from "@kvorum/cluster";
+import { type ClusterRecord, type FaultName, findSharedProcesses } from "@kvorum/cluster";
 import { PAUSE_MS_MAX } from "@kvorum/protocol";
 import { REGION_LEASE_MS_DEFAULT } from "@kvorum/replica";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import type { LoadedScenario } from "./load-scenario-file.ts";
+import { sendsSignals, signalledDatacenters } from "./signalled-datacenters.ts";
 
 /** A cluster, and where its voters are now. */
 interface RunningCluster {
   readonly record: ClusterRecord;
   readonly primaryRegion: Region;
 }
-
-/** The controls that need access to the processes. */
-const PROCESS_CONTROLS: readonly string[] = ["kill", "restart", "pause", "wipe"];
 
 /** @throws KvorumError invalid_argument — this scenario cannot be run on this cluster, and why */
 export async function requireCapabilities(
@@ -25,6 +23,7 @@ export async function requireCapabilities(
   const problem =
     problemOfPrimaryRegion(record, primaryRegion, topology.primaryRegion) ??
     (await problemOfProcessFaults(record, scenario)) ??
+    problemOfSharedProcesses({ record, primaryRegion }, scenario) ??
     problemOfPauses(record, scenario) ??
     problemOfForcedFailovers(record, scenario) ??
     problemOfRegionLease(record, scenario) ??
@@ -45,15 +44,23 @@ function problemOfPrimaryRegion({ topology }: ClusterRecord, found: Region, want
 async function problemOfProcessFaults(record: ClusterRecord, { timeline }: Scenario): Promise<string | null> {
   const { site } = record;
   const kinds = timeline.flatMap(kindsOf).filter((kind) => kind !== "pause" || site.kind !== "hosts");
-  const fault = kinds.find((kind) => faultKind(kind).needs.some((need) => PROCESS_CONTROLS.includes(need)));
-  const restarts = kinds.some((kind) =>
-    faultKind(kind).needs.some((need) => need !== "pause" && PROCESS_CONTROLS.includes(need)),
-  );
+  const fault = kinds.find(sendsSignals);
+  const restarts = kinds.some((kind) => kind !== "pause" && sendsSignals(kind));
   const why = fault === undefined ? null : await site.whyOutOfReach();
   if (why === null && restarts && (await site.hasChangingPorts?.(record))) {
     return "it restarts a datacenter, whose container would get other ports; publish fixed ports, or omit --cluster";
   }
   return why === null ? null : `it has the fault ${fault}, and ${why}`;
+}
+
+function problemOfSharedProcesses({ record, primaryRegion }: RunningCluster, { timeline }: Scenario): string | null {
+  const sharing = findSharedProcesses(record)?.flat() ?? [];
+  const found = signalledDatacenters(timeline, { ...record.topology, primaryRegion }).find((id) =>
+    sharing.includes(id),
+  );
+  return found === undefined
+    ? null
+    : `it may kill or pause ${found}, which shares its process; omit --cluster, or start the cluster without --processes`;
 }
 
 /** A node on another host pauses itself, and must know for how long. */

@@ -63,7 +63,7 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
   const estimated = subject.sampled?.estimate(context) ?? null;
   const measured = metricsOf(subject, context, estimated);
   const omissions = findings.script?.stalls.omissions(findings.recorder.originAtMs + findings.plan.totalMs) ?? [];
-  const warnings = [...(estimated?.warnings ?? []), ...warningsOf(scenario, cluster.topology, findings, omissions)];
+  const warnings = [...(estimated?.warnings ?? []), ...warningsOf(scenario, cluster, findings, omissions)];
   const rampFiles = rampFilesOf(scenario);
   const clients = findings.recorder.regions.map(({ region }) => region);
   const report: Report = {
@@ -79,6 +79,7 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
     ...(findings.busy === null ? {} : { busy: findings.busy }),
     ...(findings.scheduling && { scheduling: findings.scheduling }),
     ...(estimated && { scale: estimated.scale }),
+    ...(cluster.sharedProcesses?.length ? { sharedProcesses: cluster.sharedProcesses } : {}),
     ...(warnings.length > 0 && { warnings }),
     ...(isEmulated(findings, cluster.topology) && { roundTrips: roundTripsOf(cluster.topology, clients) }),
     versions: { kvorum: subject.version, node: versions.node },

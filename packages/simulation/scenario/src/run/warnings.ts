@@ -1,7 +1,9 @@
 // What a reader must know about a run's model before using its results.
 
 import { formatList, formatMoment, formatMs } from "@kvorum/base";
-import { describeLatencyTable, type Topology } from "@kvorum/wan";
+import type { Cluster } from "@kvorum/cluster";
+import { findCoarseTimerTickMs } from "@kvorum/runtime";
+import { describeLatencyTable } from "@kvorum/wan";
 import { PLAUSIBLE_OPERATIONS_PER_SECOND, STALL } from "../limits.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
@@ -18,21 +20,36 @@ const JOINED_AUDIT_WARNING =
   "Another run used the cluster at the same time. Its load and faults affect these results, " +
   "and the session violations and the stale reads by key include reads from before the measured time.";
 
+const SHARING_ADVICE =
+  "If the load is light and no other program kept this machine busy, start the cluster with --processes 2, which needs less CPU time.";
+
 export function warningsOf(
   scenario: Scenario,
-  topology: Topology,
-  { plan, mode, recorder, reconnections, script, sharing }: Findings,
+  { topology, sharedProcesses }: Pick<Cluster, "topology" | "sharedProcesses">,
+  { plan, mode, busy, recorder, reconnections, script, sharing }: Findings,
   omissions: readonly Omission[],
 ): readonly string[] {
   const clients = recorder.regions.map(({ region }) => region);
   return [
     ...(mode === "sim" && topology.machine === undefined ? rateWarnings(scenario, plan) : []),
     ...(sharing.hasJoinedAudit ? [JOINED_AUDIT_WARNING] : []),
+    ...(sharedProcesses ? processWarnings(sharedProcesses, busy !== null && findCoarseTimerTickMs() === null) : []),
     ...reconnectionWarnings(reconnections),
     ...(script?.hasCutOff ? [UNFINISHED_SCRIPT_WARNING] : []),
     ...(script?.warnings ?? []),
     ...stallWarnings(omissions, recorder.originAtMs),
     ...[describeLatencyTable(topology, clients)].filter((it) => it !== null),
+  ];
+}
+
+function processWarnings(groups: readonly (readonly string[])[], isBusy: boolean): readonly string[] {
+  if (groups.length === 0) {
+    return isBusy ? [SHARING_ADVICE] : [];
+  }
+  const processes = groups.length === 1 ? "one process" : `${groups.length} processes`;
+  const advice = isBusy ? " Under a heavy load, or beside other busy programs, omit --processes." : "";
+  return [
+    `${groups.flat().length} datacenters shared ${processes}, so latencies include their waits for each other.${advice}`,
   ];
 }
 

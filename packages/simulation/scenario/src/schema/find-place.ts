@@ -58,6 +58,24 @@ export function placesIn(context: PlaceContext): Places {
   return { at: (name) => findPlace(name, context), datacentersAt, candidateAt };
 }
 
+/** Every datacenter that `findPlace` may select for a name, as long as these are the voters. */
+export function possibleDatacentersAt(
+  name: string,
+  topology: Topology,
+  voters: readonly DatacenterId[],
+): readonly DatacenterId[] {
+  switch (name) {
+    case "leader":
+    case "follower":
+    case "primary-region":
+      return voters;
+    case "random-learner":
+      return datacentersOf(topology).filter((datacenter) => !voters.includes(datacenter));
+    default:
+      return ROLES.includes(name) ? datacentersOf(topology) : datacentersIn(topology, name.replace(RELAY, ""));
+  }
+}
+
 const RELAY = "relay:";
 const ROLES = ["leader", "follower", "primary-region", "random", "random-learner", "random-region"];
 

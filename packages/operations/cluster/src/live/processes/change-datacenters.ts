@@ -19,7 +19,7 @@ import { LiveMemberOperator } from "../live-member-operator.ts";
 import { withConfiguration, withMember, withoutMember } from "../membership.ts";
 import { pathsOf } from "./datacenter-paths.ts";
 import { findFreePorts } from "./free-ports.ts";
-import { startNode } from "./node-process.ts";
+import { startProcess } from "./node-process.ts";
 import { stopNode } from "./stop-cluster.ts";
 
 const LOOPBACK = "127.0.0.1";
@@ -51,7 +51,7 @@ export async function addProcess(
     onProgress(`notifying ${record.datacenters.length} datacenters of ${datacenter}`);
     await announceMember(record, node);
     onProgress(`starting ${datacenter}`);
-    await startNode(grown, node, { signal: run.signal });
+    await startProcess(grown, [node], { signal: run.signal });
   } catch (error) {
     await undo(record, node);
     throw error;

@@ -1,7 +1,7 @@
 // The processes of a local cluster: which exist, and whether they are being stopped.
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { rm } from "node:fs/promises";
-import { basename, join } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import type { DatacenterId } from "@kvorum/base";
 import { writeFileAtomic } from "@kvorum/runtime/files";
 import {
@@ -86,6 +86,13 @@ function isNodeOf(
   // Releases up to 0.5 pass no id.
   if (directoryId === findDirectoryId(paths.directory)) {
     return hasId || commandLine.includes(basename(paths.config));
+  }
+  // A shared process works in the directory of its first datacenter.
+  if (findDirectoryId(`${link}/..`) === findDirectoryId(dirname(paths.directory))) {
+    const data = join("..", relative(dirname(paths.directory), paths.data));
+    if (hasId && commandLine.includes(` --data-directory ${data} `)) {
+      return true;
+    }
   }
   // A move to another file system is a copy whose original was deleted.
   return hasId && statSync(link, { throwIfNoEntry: false })?.nlink === 0;

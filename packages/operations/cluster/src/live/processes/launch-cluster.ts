@@ -1,4 +1,4 @@
-// Starts a local cluster: creates its directory, picks ports, starts one process per datacenter concurrently, waits
+// Starts a local cluster: creates its directory, picks ports, starts its processes concurrently, waits
 // until it serves, and enables the emulated WAN. A failure stops everything that was started, unless an operator must repair a detached
 // cluster.
 
@@ -23,14 +23,15 @@ import { prepareProgram } from "./compiled-code.ts";
 import { followDataLink } from "./data-link.ts";
 import { pathsOf } from "./datacenter-paths.ts";
 import { writeNodeConfig } from "./node-config.ts";
-import { NODE_PROGRAM, startNode } from "./node-process.ts";
+import { NODE_PROGRAM, startProcess } from "./node-process.ts";
 import { writeClusterRecord } from "./record-file.ts";
+import { type ProcessSharing, planProcesses } from "./shared-processes.ts";
 import { excludeFromGit, removePointers, writePointer } from "./started-clusters.ts";
 import { removeCluster } from "./stop-cluster.ts";
 
 const CA_FILE = "ca.crt";
 
-export interface LaunchOptions extends ClusterSettings {
+export interface LaunchOptions extends ClusterSettings, ProcessSharing {
   /** Switch the emulated WAN on once the cluster serves. */
   readonly wan: boolean;
   /** Make eventual reads stale by up to this much once the cluster serves; null: off. */
@@ -103,7 +104,7 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
     await saveFaults(record, () => ({ instance: record.id }));
     const isListed = await listCluster(record, options.startDirectory);
     options.onProgress(`starting ${record.datacenters.length} datacenters`);
-    await startAllNodes(record, certificates, options.signal);
+    await startAllNodes(record, certificates, options);
     options.onProgress("waiting for a leader");
     const status = await awaitReady(record, options.signal);
     await applyRegionLease(record, status, options);
@@ -170,7 +171,11 @@ async function listCluster(record: ClusterRecord, startDirectory: string): Promi
   return true;
 }
 
-async function startAllNodes(record: ClusterRecord, certificates: string | null, signal: AbortSignal): Promise<void> {
+async function startAllNodes(
+  record: ClusterRecord,
+  certificates: string | null,
+  options: LaunchOptions,
+): Promise<void> {
   await Promise.all(
     record.datacenters.map(async (node) => {
       await mkdir(pathsOf(record, node.datacenter).data, { recursive: true });
@@ -179,7 +184,9 @@ async function startAllNodes(record: ClusterRecord, certificates: string | null,
   );
   await prepareProgram(NODE_PROGRAM);
   // Wait for all starts before failing: the cleanup would miss a process that starts late.
-  const outcomes = await Promise.allSettled(record.datacenters.map((node) => startNode(record, node, { signal })));
+  const outcomes = await Promise.allSettled(
+    planProcesses(record.datacenters, options).map((nodes) => startProcess(record, nodes, options)),
+  );
   const failures = outcomes.flatMap((outcome) => (outcome.status === "rejected" ? [outcome.reason] : []));
   if (failures.length > 0) {
     // A busy port is retryable, so it takes precedence over other failures.

@@ -11,7 +11,7 @@ import { withConfiguration } from "../membership.ts";
 import { findProcess, signalNode } from "./cluster-processes.ts";
 import { pathsOf } from "./datacenter-paths.ts";
 import { writeNodeConfig } from "./node-config.ts";
-import { startNode } from "./node-process.ts";
+import { startProcess } from "./node-process.ts";
 import { isClusterDirectory, readRecordDocument, writeClusterRecord } from "./record-file.ts";
 
 export const PROCESS_SITE: Site = {
@@ -34,7 +34,7 @@ export const PROCESS_SITE: Site = {
     signalNode(record, node.datacenter, "SIGTERM");
     signalNode(record, node.datacenter, "SIGCONT");
     await waitUntil(record, node, { state: "gone", timeoutMs: NODE_STOP_TIMEOUT_MS });
-    await startNode(record, node, { signal });
+    await startProcess(record, [node], { signal });
   },
   wipe: async (record, node, signal) => {
     const { data } = pathsOf(record, node.datacenter);
@@ -49,7 +49,7 @@ export const PROCESS_SITE: Site = {
         rm(join(data, name), { recursive: true, force: true, maxRetries: REMOVE_RETRIES_MAX }),
       ),
     );
-    await startNode(record, node, { signal });
+    await startProcess(record, [node], { signal });
   },
   setWallOffset: (record, node, wallOffsetMs) => writeNodeConfig(record, node, { wallOffsetMs }),
   dataDirectoryOf: (record, datacenter) => pathsOf(record, datacenter).data,

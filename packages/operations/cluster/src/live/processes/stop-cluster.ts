@@ -12,6 +12,7 @@ import {
 } from "../../limits.ts";
 import type { ClusterRecord, DatacenterRecord } from "../cluster-record.ts";
 import { findProcess, isClusterAlive, markStopping, signalNode } from "./cluster-processes.ts";
+import { groupByProcess } from "./shared-processes.ts";
 
 export interface StoppedCluster {
   readonly stopped: readonly DatacenterId[];
@@ -88,7 +89,8 @@ export function runningDatacenters(record: ClusterRecord): readonly DatacenterId
 }
 
 function signalAll(record: ClusterRecord, signal: ControlSignal | "SIGKILL"): void {
-  for (const { datacenter } of record.datacenters) {
+  // One signal per process, since a second SIGTERM ends a graceful shutdown. Its first datacenter has its control files.
+  for (const datacenter of groupByProcess(record).flatMap((group) => group.slice(0, 1))) {
     signalNode(record, datacenter, signal);
   }
 }

@@ -6,7 +6,7 @@ import { type LaunchOptions, launchCluster } from "./launch-cluster.ts";
 import { killNow, removeCluster } from "./stop-cluster.ts";
 import { temporaryStartDirectory } from "./temporary-directory.ts";
 
-export interface TemporaryClusterOptions extends Pick<LaunchOptions, "provideCertificates"> {
+export interface TemporaryClusterOptions extends Pick<LaunchOptions, "provideCertificates" | "processes" | "unshared"> {
   readonly topology: Topology;
   readonly seed: number;
   readonly wan: boolean;
