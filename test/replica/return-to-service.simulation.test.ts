@@ -118,6 +118,30 @@ test("a wiped learner serves reads from where it was, although its link never le
   }
 });
 
+test("a wiped learner serves no reads from a source that is behind without knowing it", async () => {
+  const { cluster, leader } = await start();
+  const { network } = cluster.sim;
+  const sibling = `${FAR_REGION}-b`;
+  network.change({ changes: [{ from: RELAY, to: null, bothWays: true, partitioned: true }] });
+  await cluster.outcomeOf(leader, setOperation("k", "second"));
+  const shownIndex = cluster.statusOf(leader).commitIndex;
+  const until = (isDone: () => boolean) => cluster.clock.runUntil(isDone, { withinMs: 30_000, what: String(isDone) });
+  await until(() => cluster.statusOf(sibling).appliedIndex >= shownIndex);
+  cluster.wipe(sibling);
+  network.change({ healAll: true });
+  const region = cluster.sim.regionNamed(FAR_REGION);
+  network.pauseShipping(region);
+  await cluster.clock.advance(100);
+  cluster.start(sibling);
+  await cluster.clock.advance(10_000);
+
+  expect(cluster.statusOf(sibling).appliedIndex).toBe(shownIndex - 1);
+  expect(cluster.statusOf(sibling).whyUnreadable).toContain("started without data");
+  network.resumeShipping(region);
+  await until(() => cluster.statusOf(sibling).whyUnreadable === null);
+  expect(cluster.statusOf(sibling).appliedIndex).toBeGreaterThanOrEqual(shownIndex);
+});
+
 test("a leader without its directory refuses writes, and transfers leadership", async () => {
   const { cluster, leader, follower } = await start();
   const pending = cluster.submit(leader, setOperation("k", "pending"));

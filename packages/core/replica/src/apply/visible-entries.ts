@@ -218,9 +218,10 @@ export class VisibleEntries {
       const { epoch, term } = applier.base;
       return epoch === role.epoch && term === role.term ? role.leaderCommitIndex : null;
     }
-    // The first source may be behind itself. So during a backlog, only a proof of age shows that its commit index is recent.
-    const hasReceivedAll = !Number.isNaN(role.asOfMs(now));
-    return hasReceivedAll || ages.knownAsOfMs(now) >= this.#fillingSinceMs ? role.commitIndex : null;
+    // A source may be behind without knowing it, so only a proof of age shows that its commit index is recent.
+    // A new cluster need not wait for one: its log has only the first leader's empty entry, so the leader's timestamp is enough.
+    const isNewCluster = role.commitIndex === 1 && role.asOfMs(now) >= this.#fillingSinceMs;
+    return isNewCluster || ages.knownAsOfMs(now) >= this.#fillingSinceMs ? role.commitIndex : null;
   }
 
   #entryVisible(entry: VisibleEntry, role: VoterRole | LearnerRole, now: InstantMs): void {

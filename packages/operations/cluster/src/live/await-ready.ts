@@ -75,5 +75,8 @@ async function commitOnce(record: ClusterRecord): Promise<void> {
 
 function allCaughtUp({ leader, datacenters }: ClusterStatus): boolean {
   const committed = datacenters.find(({ datacenter }) => datacenter === leader)?.node?.commitIndex;
-  return committed !== undefined && datacenters.every(({ node }) => node !== null && node.appliedIndex >= committed);
+  return (
+    committed !== undefined &&
+    datacenters.every(({ node }) => node !== null && node.appliedIndex >= committed && !node.whyUnreadable)
+  );
 }

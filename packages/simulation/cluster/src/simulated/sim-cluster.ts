@@ -185,11 +185,18 @@ export class SimCluster implements Cluster {
     return this.datacenters.flatMap(({ replica }) => replica?.status ?? []);
   }
 
-  /** Whether there is a leader, and every node that responds has applied all that it committed. */
+  /** Whether there is a leader, and every node that responds has applied all that it committed, and serves it. */
   get isCaughtUp(): boolean {
     const { statuses } = this;
     const leader = findLeader(statuses);
-    return leader !== undefined && statuses.every(({ appliedIndex }) => appliedIndex >= leader.commitIndex);
+    return (
+      leader !== undefined &&
+      statuses.every(
+        (it) =>
+          it.appliedIndex >= leader.commitIndex &&
+          (it.whyUnreadable === null || it.diverged !== null || it.removal !== null),
+      )
+    );
   }
 
   datacenter(id: string): SimDatacenter {

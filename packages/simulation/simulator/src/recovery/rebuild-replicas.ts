@@ -73,7 +73,10 @@ async function failOverWithLoss(run: RecoveryRun): Promise<void> {
   network.breakConnections(link);
 }
 
-/** The time limit starts once the node has applied what the cluster had committed at its return. */
+/**
+ * The time limit starts once the node has applied what the cluster had committed at its return. Until then it must keep advancing,
+ * at any rate: the simulator's small log files take several slow flushes for every few entries.
+ */
 async function checkServesAgain(
   run: RecoveryRun,
   node: SimDatacenter,
@@ -82,9 +85,14 @@ async function checkServesAgain(
   const { clock, statuses } = run.cluster;
   const epoch = Math.max(...statuses.map((status) => status.epoch));
   const index = Math.max(...statuses.map((status) => (status.epoch === epoch ? status.commitIndex : 0)));
+  let appliedIndex = 0;
   for (let deadlineMs = clock.nowMs() + LIVENESS_MS_MAX; ; await run.sleep(INSPECTION_INTERVAL_MS)) {
     const { status } = node;
     const hasData = status?.lineage.at(-1)?.epoch === epoch && status.appliedIndex >= index;
+    if (!hasData && status !== null && status.appliedIndex > appliedIndex) {
+      appliedIndex = status.appliedIndex;
+      deadlineMs = clock.nowMs() + LIVENESS_MS_MAX;
+    }
     deadlineMs = hasData ? Math.min(deadlineMs, clock.nowMs() + PROGRESS.settleMs) : deadlineMs;
     const outcome = await read(node, { level: "eventual" });
     const servedIndex = indexOf(outcome);
