@@ -52,6 +52,17 @@ test("nodeProblems: a replica that refuses reads is reported, however small its 
   ]);
 });
 
+test("nodeProblems: the operator is not told to wait for a node that is no member", () => {
+  const leader = nodeStatus({
+    datacenter: B,
+    role: "leader",
+    configuration: { voters: [B], outgoing: [], learners: [] },
+  });
+  expect(problemsOf(nodeStatus({ role: "learner", whyUnreadable: "it is empty" }), leader)).toEqual([
+    "dc-a: waits for data, but is not a member",
+  ]);
+});
+
 test("nodeProblems: a node without its directory may be stopped only while a healthy majority has the data", () => {
   const voters = ["a", "b", "c"].map((name) => parseDatacenterId(name));
   const remedyFor = (...nodes: readonly Partial<NodeStatus>[]): string | undefined => {

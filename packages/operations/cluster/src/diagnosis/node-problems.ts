@@ -57,7 +57,7 @@ export function nodeProblems(nodes: readonly ClusterNodeStatus[], clusterFlag: s
         replaceDiskAdvice(inLostEpoch, nodes),
       );
     } else if (
-      node.isRecovering &&
+      (node.isRecovering || node.whyUnreadable) &&
       leader !== undefined &&
       !membersOf(leader.configuration).includes(node.datacenter)
     ) {
