@@ -2,7 +2,7 @@ import { createPrng, mustExist, parseDatacenterId } from "@kvorum/base";
 import type { Cluster } from "@kvorum/cluster";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset } from "@kvorum/wan";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
 import type { z } from "zod";
 import { timelineStepSchema } from "../schema/timeline-schema.ts";
 import { Timeline } from "./timeline.ts";
@@ -251,5 +251,33 @@ test.each([1, 2, 3, 4, 5])(
     expect(timeline.faults.length).toBeGreaterThan(5);
     expect(timeline.faults.filter(({ failure }) => failure !== null)).toEqual([]);
     expect(worst).toBeLessThanOrEqual(1);
+  },
+);
+
+test.for([
+  { when: { event: "fault-ended", fault: "first" }, voter: 1, learner: 1 },
+  { when: "leader-lost", voter: 101, learner: 6 },
+  { when: { event: "behind", entries: 1_000 }, voter: 21, learner: 21 },
+])(
+  "timeline: in five seconds of waiting for $when, a live voter gets $voter calls and a learner $learner",
+  async ({ when, voter, learner }) => {
+    await using cluster = await createSimCluster({ topology: DEPLOY, seed: 1, regionLeaseMs: null });
+    const nodes = cluster.nodes.map((node) => ({ ...node, status: vi.fn(node.status) }));
+    const fault = { kind: "slow-disk", target: "us-east4-c", flushMs: 1 };
+    const timeline = new Timeline({
+      steps: [
+        { name: "first", at: "0s", fault },
+        { when, fault },
+      ].map((step) => timelineStepSchema.parse(step)),
+      cluster: { ...cluster, nodes, mode: "live" },
+      random: createPrng(1, "timeline"),
+    });
+    const over = new AbortController();
+    timeline.begin(cluster.clock.nowMs());
+    const running = timeline.run(over.signal);
+    await cluster.clock.sleepUntil(cluster.clock.nowMs() + 4_990, over.signal);
+    over.abort();
+    await running;
+    expect([nodes[0], nodes.at(-1)].map((node) => node?.status.mock.calls.length)).toEqual([voter, learner]);
   },
 );
