@@ -4,6 +4,7 @@ import { basename, dirname, join, relative, sep } from "node:path";
 import { defineConfig, type Rolldown } from "tsdown";
 import kvorumManifest from "./package.json" with { type: "json" };
 import sdkManifest from "./packages/client/sdk/package.json" with { type: "json" };
+import { escapeNonAscii } from "./packages/node/bin/bundle-sources.mjs";
 import { bundledLicenses } from "./tools/bundled-licenses.ts";
 
 const BUILT = join(import.meta.dirname, "packages", "kvorum", "dist");
@@ -44,7 +45,7 @@ function packageOf(source = ""): string {
 }
 
 /** A program that is started by path gets its own output file; other paths are resolved relative to the built files. */
-const filesNamedByPlace: Rolldown.Plugin = {
+const filesNamedByPlace = ({ emitsPrograms }: { readonly emitsPrograms: boolean }): Rolldown.Plugin => ({
   name: "files-named-by-place",
   transform(code, source) {
     if (LIBRARY_FILE.test(source)) {
@@ -57,13 +58,13 @@ const filesNamedByPlace: Rolldown.Plugin = {
         return `new URL("${seenFromThere}${path.endsWith("/") ? "/" : ""}", import.meta.url)`;
       }
       const fileName = `${basename(file).replace(PROGRAM, "")}.js`;
-      if (file !== NODE_PROGRAM) {
+      if (emitsPrograms && file !== NODE_PROGRAM) {
         this.emitFile({ type: "chunk", id: file, fileName });
       }
       return `new URL("./${fileName}", import.meta.url)`;
     });
   },
-};
+});
 
 /** The gRPC libraries read .proto files relative to their sources. Bundled, they read those of the installed library. */
 const installedLibraryFiles: Rolldown.Plugin = {
@@ -155,7 +156,13 @@ const published = defineConfig({
     // Named after their source package, for readable stack traces.
     chunkFileNames: ({ name, moduleIds }) => `${name === "src" ? packageOf(moduleIds.at(-1)) : name}-[hash].js`,
   },
-  plugins: [filesNamedByPlace, withoutOptionalPicomatch, structuralClasses, globalStreamType, bundledLicenses],
+  plugins: [
+    filesNamedByPlace({ emitsPrograms: true }),
+    withoutOptionalPicomatch,
+    structuralClasses,
+    globalStreamType,
+    bundledLicenses,
+  ],
 });
 
 /** The workspace's manifest cannot be published: it exports sources and depends on private packages. */
@@ -184,6 +191,15 @@ const sdk = defineConfig({
   plugins: [publishedSdkManifest, structuralClasses, globalStreamType, bundledLicenses],
 });
 
+const asciiOnly: Rolldown.Plugin = {
+  name: "ascii-only",
+  generateBundle(_, files) {
+    for (const file of Object.values(files).filter((it) => it.type === "chunk")) {
+      file.code = escapeNonAscii(file.code);
+    }
+  },
+};
+
 const NODE_TRACING = "kvorum-node-tracing";
 
 /** OpenTelemetry's SDK is loaded only for tracing, by a bundle of its own. */
@@ -210,7 +226,13 @@ const nodeProcess = defineConfig({
   deps: { alwaysBundle: [/^(?:@grpc\/|grpc-|protobufjs)/], onlyBundle: false },
   dts: false,
   outputOptions: { ...ONE_FILE, dynamicImportInCjs: false, strict: true },
-  plugins: [separateTracing, filesNamedByPlace, installedLibraryFiles, bundledLicenses],
+  plugins: [
+    separateTracing,
+    filesNamedByPlace({ emitsPrograms: true }),
+    installedLibraryFiles,
+    asciiOnly,
+    bundledLicenses,
+  ],
 });
 
 const nodeTracing = defineConfig({
@@ -218,6 +240,26 @@ const nodeTracing = defineConfig({
   name: "node-tracing",
   entry: { [NODE_TRACING]: "packages/node/src/tracing/provider.ts" },
   deps: { onlyBundle: false },
+});
+
+/** The same for `kvorum run` and `kvorum demo`. The programs that they start are those of the main build. */
+const simulationCommands = defineConfig({
+  ...nodeProcess,
+  name: "simulation-commands",
+  entry: { "kvorum-simulation": "packages/cli/bin/simulation-entry.cjs" },
+  inputOptions: {
+    transform: NODE20_TRANSFORM,
+    resolve: PREFER_ES_MODULES,
+    checks: { bundlerTimings: false, eval: false },
+  },
+  deps: { alwaysBundle: [/^(?:@grpc\/|grpc-|protobufjs|hdr-histogram-js)/], onlyBundle: false },
+  plugins: [
+    filesNamedByPlace({ emitsPrograms: false }),
+    installedLibraryFiles,
+    withoutOptionalPicomatch,
+    asciiOnly,
+    bundledLicenses,
+  ],
 });
 
 /** The hook of `kvorum dev`, as one file without dependencies. */
@@ -256,4 +298,4 @@ const racesProcess = defineConfig({
   plugins: [bundledLicenses],
 });
 
-export default [published, sdk, nodeProcess, nodeTracing, devPreload, replayPreload, racesProcess];
+export default [published, sdk, nodeProcess, nodeTracing, simulationCommands, devPreload, replayPreload, racesProcess];

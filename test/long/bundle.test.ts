@@ -42,6 +42,33 @@ test("code cache: one that is damaged, or of another source of the same length, 
   expect(readFileSync(cache).includes("ten")).toBe(false);
 });
 
+test("code cache: a script's report is the same with none, a good, a damaged and an unwritable one", async () => {
+  await using workplace = new Workplace();
+  const directory = join(workplace.directory, "cache");
+  vi.stubEnv("NODE_COMPILE_CACHE", directory);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  writeFileSync(
+    join(workplace.directory, "own.ts"),
+    `import { KvU64 } from "kvorum";
+    import { defineScenario } from "kvorum/scenario";
+    export const scenario = defineScenario({ name: "own", warmup: "0s", duration: "1s" }, async (stage) => {
+      const kv = await stage.openClient("us-east4");
+      await kv.atomic().sum(["n"], 1n).commit();
+      stage.check({ name: "one copy of kvorum", ok: (await kv.get(["n"])).value.constructor === KvU64 });
+    });`,
+  );
+  const run = async () => (await workplace.json<{ regions: unknown }>("run", "own.ts", "--on", "sim")).regions;
+
+  const first = await run();
+  const [cache = ""] = globSync(join(directory, "**/*.cache"));
+  const { mtimeMs } = statSync(cache);
+  expect([await run(), statSync(cache).mtimeMs]).toEqual([first, mtimeMs]);
+  writeFileSync(cache, readFileSync(cache).fill(7, 1_000, 2_000));
+  expect(await run()).toEqual(first);
+  vi.stubEnv("NODE_COMPILE_CACHE", join(cache, "below-a-file"));
+  expect(await run()).toEqual(first);
+});
+
 test("code cache: a node that is stopped right after its start leaves one", { tags: ["full"] }, async () => {
   await using workplace = new Workplace();
   vi.stubEnv("NODE_COMPILE_CACHE", join(workplace.directory, "cache"));
@@ -92,7 +119,7 @@ test("bundle of a clone: it is rebuilt when a source, a manifest or the bundle h
   expect(run()).toBe("three");
 });
 
-test("bundle of a clone: simulations use it, unless they import a scenario or their sources are patched", {
+test("bundle of a clone: simulations use it, unless they replay a seed or their sources are patched", {
   tags: ["full"],
 }, () => {
   const script = `const { loadBundledMain } = await import("./packages/cli/bin/bundled-main.mjs");
@@ -101,9 +128,9 @@ test("bundle of a clone: simulations use it, unless they import a scenario or th
     execFileSync(process.execPath, [...flags, "--input-type=module", "-e", script, ...lines], { cwd: ROOT })
       .toString()
       .trim();
-  const bundled = ["run bank --on=sim", "sweep bank", "sim --seeds 1..2"];
+  const bundled = ["run bank --on=sim", "run bank", "run cart-merge --on sim", "sweep bank", "sim --seeds 1..2"];
 
-  expect(bundledOf([...bundled, "run bank", "run cart-merge --on sim", "sim --seed 1"])).toBe(bundled.join("\n"));
+  expect(bundledOf([...bundled, "run --help", "sim --seed 1"])).toBe(bundled.join("\n"));
   expect(bundledOf(bundled, "--import", "node:os")).toBe("");
 });
 

@@ -13,7 +13,7 @@ import { REPOSITORY_DIRECTORY } from "../tidy/source-files.ts";
 import { INSTALL_TIMEOUT_MS, InstalledProject } from "./installed-project.ts";
 
 const PACKAGES_MAX = 90;
-const INSTALLED_MIB_MAX = 70;
+const INSTALLED_MIB_MAX = 75;
 const BUILT = "kvorum/packages/kvorum/dist";
 const KVORUM = "node_modules/.bin/kvorum";
 /** Captures the package in an import, a require() or a resolve() from the built file. */

@@ -1,7 +1,8 @@
-// Entry of the command line with the simulations alone, which a clone runs from a bundle.
+// Entry of the command line with the simulations alone, for their bundle.
 import { extname } from "node:path";
 import { findScenario, MODULE_SUFFIXES } from "@kvorum/scenario/find";
 import { Command } from "commander";
+import { createDemoCommand } from "./commands/demo.ts";
 import { createRunCommand } from "./commands/run.ts";
 import { createSimCommand } from "./commands/sim.ts";
 import { createSweepCommand } from "./commands/sweep.ts";
@@ -17,6 +18,7 @@ export function main(argv: readonly string[]): Promise<ExitCode> {
 function createProgram(context: CliContext): Command {
   return new Command("kvorum")
     .version(VERSION)
+    .addCommand(createDemoCommand(context))
     .addCommand(createRunCommand(context))
     .addCommand(createSweepCommand(context))
     .addCommand(createSimCommand(context));

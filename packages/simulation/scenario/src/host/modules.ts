@@ -55,7 +55,7 @@ export async function importScriptModule(file: string): Promise<unknown> {
   queriesByUrl.set(url, scriptQuery);
   resolvedUrls.add(url);
   try {
-    return await import(url);
+    return await importModule(url);
   } finally {
     requested.clear();
     await resetAmbientContext();
@@ -99,7 +99,7 @@ export async function addCompilerFor(thrown: unknown): Promise<boolean> {
   hasCompiler = true;
   hooks?.deregister();
   process.setSourceMapsEnabled(true);
-  (await import("tsx/esm/api")).register();
+  (await importModule<typeof import("tsx/esm/api")>("tsx/esm/api")).register();
   // No load hook: in Node 22 it would reject the CommonJS modules that tsx passes on.
   hooks = module.registerHooks?.({ resolve });
   return true;
@@ -116,7 +116,7 @@ export async function awaitRequestedModules(): Promise<void> {
     // which may need virtual time.
     const source = `import { missing } from "node:os"; ${[...requested].join("")}`;
     requested.clear();
-    await import(dataUrlOf(source)).catch(() => {});
+    await importModule(dataUrlOf(source)).catch(() => {});
     for (let i = 0; i < IMPORT_ITERATIONS; i++) {
       await new Promise((resolve) => realTime.setImmediate(resolve));
     }
@@ -129,6 +129,11 @@ async function resetAmbientContext(): Promise<void> {
   if (IS_DENO) {
     await outsideScript(() => import(dataUrlOf(`// ${resolvedUrls.size}`)));
   }
+}
+
+/** A bundle with a code cache has no loader for import(), so its launcher provides one. */
+function importModule<Exports>(specifier: string): Promise<Exports> {
+  return Reflect.get(globalThis, Symbol.for("kvorum.import"))?.(specifier) ?? import(specifier);
 }
 
 function nextQuery(kind: "import" | "copy"): string {
@@ -229,6 +234,10 @@ function withFormat(found: ResolveFnOutput): ResolveFnOutput {
 const loadStripped: LoadHookSync = (url, context, next) => {
   if (!queriesByUrl.has(url) || !TYPESCRIPT.test(url)) {
     return next(url, context);
+  }
+  // Node keeps what it strips itself in its compile cache, which saves loading its compiler.
+  if (process.features.typescript && !url.includes("/node_modules/")) {
+    return { format: "module-typescript", source: readFileSync(new URL(url), "utf8"), shortCircuit: true };
   }
   // Suppresses Node's warning that this function is experimental; no other warning occurs during the call.
   const { emitWarning } = process;
