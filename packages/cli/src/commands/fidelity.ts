@@ -3,12 +3,13 @@ import { shellWord } from "@kvorum/base";
 import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { OutputOptions } from "../frame/run-command.ts";
-import { CliCommand, seedOption } from "../input/options.ts";
+import { CliCommand, processesOption, seedOption } from "../input/options.ts";
 
 interface FidelityOptions extends OutputOptions {
   readonly calibrate?: boolean;
   readonly machine?: string;
   readonly failOnDifference?: boolean;
+  readonly processes?: number;
   readonly out?: string;
   readonly seed?: number;
 }
@@ -22,10 +23,11 @@ export function createFidelityCommand(context: CliContext): Command {
       new Option(
         "--calibrate",
         "instead, measure this machine with the scenario's topology (default: deploy), and write machine.yaml",
-      ).conflicts(["machine", "failOnDifference", "seed"]),
+      ).conflicts(["machine", "failOnDifference", "seed", "processes"]),
     )
     .option("--machine <file>", "the machine profile for the simulated run (default: the topology's)")
     .option("--fail-on-difference", "exit with 1 if a simulated metric is outside its tolerance")
+    .addOption(processesOption())
     .addOption(seedOption())
     .sharedOptions("json")
     .examples("kvorum fidelity --calibrate", "kvorum fidelity replication-lag --machine machine.yaml")
@@ -47,5 +49,6 @@ async function run(context: CliContext, name: string | undefined, options: Fidel
   }
   const { runFidelityCommand } = await import("../scenario/fidelity-command.ts");
   const file = findScenario(context.directory, name);
-  await runFidelityCommand(context, { ...options, file, command: `npx kvorum fidelity ${shellWord(name)}` });
+  const processes = options.processes === undefined ? "" : ` --processes ${options.processes}`;
+  await runFidelityCommand(context, { ...options, file, command: `npx kvorum fidelity ${shellWord(name)}${processes}` });
 }

@@ -17,6 +17,7 @@ export interface FidelityOptions extends OutputOptions {
   /** Absolute path of the scenario file. */
   readonly file: string;
   readonly seed?: number | undefined;
+  readonly processes?: number | undefined;
   readonly out?: string | undefined;
   readonly command: string;
   /** A machine profile's file, relative to the working directory. */
@@ -37,6 +38,7 @@ export async function runFidelityCommand(context: CliContext, options: FidelityO
       const run = {
         loaded,
         seed: options.seed,
+        processes: options.processes,
         command: options.command,
         interruption,
         onProgress: view.show,
