@@ -15,7 +15,7 @@ export function cliPage(): string {
   const link = (command: Command): string => `[${command.name()}](#${anchorOf(nameOf(command))})`;
   const common = commonOptions(program);
   return page("Command line", [
-    "`kvorum COMMAND --help` prints the same information. A duration is written as `500ms` or `2s`; a default without " +
+    "`kvorum help --all` lists the commands, and `kvorum COMMAND --help` prints the same information. A duration is written as `500ms` or `2s`; a default without " +
       "a unit is in milliseconds. See also [exit codes](errors.md#exit-codes) and " +
       "[environment variables](configuration.md#clients-and-the-command-line).",
     table(

@@ -36,6 +36,7 @@ import { createSweepCommand } from "./commands/sweep.ts";
 import { createTokenCommand } from "./commands/token.ts";
 import { createUpCommand } from "./commands/up.ts";
 import type { CliContext } from "./frame/cli-context.ts";
+import { createHelpCommand, formatOverview } from "./help.ts";
 import { CliCommand } from "./input/options.ts";
 import { VERSION } from "./version.ts";
 
@@ -43,39 +44,8 @@ const DESCRIPTION =
   "A geo-replicated key-value store with the consistency model of Deno KV, and a simulator of one: " +
   "run a multi-region cluster on this machine, with real-world latency between its datacenters.";
 
-/** Each example has an excerpt of its output, which is indented so that it cannot be read as a command. */
-const USES = `Compose up a multi-region cluster, with the primary region first:
-  $ kvorum compose --topology us-east-1,eu-west-1,ap-south-1,sa-east-1 > compose.kvorum.yaml
-  $ COMPOSE_IGNORE_ORPHANS=1 docker compose -f compose.kvorum.yaml up -d --build --wait
-  $ kvorum status --cluster compose
-    leader us-east-1-a · term 3 · epoch 0 · primary region us-east-1 · 9 of 9 datacenters up
-
-Measure replication lag with a script:
-  $ kvorum scenario new lag.ts --topology us-east-1,eu-west-1,ap-south-1,sa-east-1
-  $ kvorum run lag.ts --on sim
-    Replication lag is 101 ms in Mumbai, 59.1 ms in São Paulo and 43.9 ms in Ireland.
-
-Choose the consistency of each read, with openKv from "kvorum":
-  > const kv = await openKv("127.0.0.1:7430", { region: "ap-south-1" })
-  > (await kv.get(["user", 1], { consistency: "eventual" })).provenance.datacenter
-    'ap-south-1-a'
-
-Then run your own application in every region with kvorum dev, and find its races with kvorum races.
-`;
-
 export function createProgram(context: CliContext): Command {
-  const program = new CliCommand("kvorum")
-    .description(DESCRIPTION)
-    .version(VERSION)
-    .addHelpText("before", USES)
-    .examples(
-      "kvorum demo",
-      "kvorum dev -- deno run -A main.ts",
-      "kvorum up --detach",
-      `kvorum set '["user",1]' '{"name":"Ada"}'`,
-      `kvorum get '["user",1]' --region asia-southeast1 --consistency eventual`,
-      "kvorum down",
-    );
+  const program = new CliCommand("kvorum").description(DESCRIPTION).version(VERSION);
   const groups = {
     "Run a cluster:": [
       createComposeCommand(context),
@@ -119,7 +89,7 @@ export function createProgram(context: CliContext): Command {
       createTokenCommand(context),
       createDoctorCommand(context),
     ],
-    "Tools:": [createSimCommand(context), createBenchCommand(context)],
+    "Tools:": [createSimCommand(context), createBenchCommand(context), createHelpCommand(program, context.stdout)],
   };
   for (const [heading, commands] of Object.entries(groups)) {
     program.commandsGroup(heading);
@@ -127,7 +97,7 @@ export function createProgram(context: CliContext): Command {
       program.addCommand(command);
     }
   }
-  program.helpCommand("help [command]", "show the help of a command");
   addCompletionCommand(program, context.directory);
-  return program;
+  // Last, because `completion` would inherit this format.
+  return program.configureHelp({ formatHelp: () => formatOverview(program, context.stdout) });
 }

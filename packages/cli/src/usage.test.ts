@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -18,10 +18,10 @@ interface Said {
   readonly stderr: string;
 }
 
-async function run(words: readonly string[]): Promise<Said> {
+async function run(words: readonly string[], isTty = false): Promise<Said> {
   let exitCode: ExitCode = 0;
   let [stdout, stderr] = ["", ""];
-  const sink = (write: (text: string) => void): CliContext["stdout"] => ({ write, isTty: false, columns: 100 });
+  const sink = (write: (text: string) => void): CliContext["stdout"] => ({ write, isTty, columns: 100 });
   const context: CliContext = {
     directory,
     stdout: sink((text) => {
@@ -114,6 +114,37 @@ test.each([
 test("usage: kvorum help run is the help of run", async () => {
   const { exitCode, stdout } = await run(["help", "run"]);
   expect([exitCode, stdout.split("\n")[0]]).toEqual([0, "Usage: kvorum run [options] <scenario...>"]);
+});
+
+/** The commands that begin a line after the options. */
+function commandsIn(help: string): readonly string[] {
+  return help.slice(help.indexOf("Run a cluster:")).match(/(?<=^ {2})\w+/gm) ?? [];
+}
+
+test("help: a terminal gets at most 50 lines, which start with the uses and name every command", async () => {
+  const { exitCode, stdout } = await run(["--help"], true);
+  expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/^Compose up/)]);
+  expect(stdout.trimEnd().split("\n").length).toBeLessThanOrEqual(50);
+  expect(stdout.split(/\W+/)).toEqual(expect.arrayContaining([...commandsIn((await run(["help", "--all"])).stdout)]));
+  expect((await run(["help"], true)).stdout).toBe(stdout);
+});
+
+test("help: --all has arguments and full descriptions, and a pipe gets a line for each of its commands", async () => {
+  const { exitCode, stdout } = await run(["help", "--all"], true);
+  expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/delete \[options\] <key> +delete a key; succeeds/)]);
+  expect(commandsIn((await run(["--help"])).stdout)).toEqual(commandsIn(stdout));
+});
+
+test.for([true, false])("help: no description is wider than 80 columns (terminal: %s)", async (isTty) => {
+  const { stdout } = await run(["--help"], isTty);
+  expect(stdout.slice(stdout.indexOf("Usage:"))).not.toMatch(/.{81}/);
+});
+
+test("help: its sample commands and output are those of the README", async () => {
+  const readme = readFileSync(new URL("../../../README.md", import.meta.url), "utf8").replaceAll("$ npx ", "$ ");
+  const samples = (await run(["--help"])).stdout.match(/(?<=^ {2})\$ .*|(?<=^ {4})\S.*/gm) ?? [];
+  expect(samples).toContainEqual(expect.stringContaining("Replication lag is"));
+  expect(samples.filter((line) => !readme.split(/\r?\n/).includes(line))).toEqual([]);
 });
 
 test.for([["US East (N. Virginia); Ireland"], ["us-east-1,", "eu-west-1"], ["Virginia", "EU-WEST-1", "--json"]])(
