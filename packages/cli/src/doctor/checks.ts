@@ -133,7 +133,7 @@ async function checkLeftovers({ directory }: CliContext): Promise<Finding> {
 /** Docker is optional. */
 async function checkDocker(): Promise<Finding> {
   const { status, stdout } = spawnSync("docker", ["version", "--format", "{{.Server.Version}}"], { encoding: "utf8" });
-  const detail = status === 0 ? `engine ${stdout.trim()}` : "no engine answers (optional)";
+  const detail = status === 0 ? `engine ${stdout.trim()}` : "not available (needed only for containers)";
   return { name: "Docker", verdict: "good", detail, remedy: null };
 }
 

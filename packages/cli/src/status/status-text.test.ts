@@ -40,7 +40,7 @@ test("formatStatus: shows what is not yet durable in each other region", () => {
     createPaint(false),
   );
   expect(text).toContain(
-    "not on disk elsewhere yet: asia-southeast1 1 entry, 1.2 kB, 12.3 ms · europe-west3 unknown\n",
+    "replication: asia-southeast1 has not confirmed 1 entry (1.2 kB, oldest 12.3 ms) · europe-west3 has not reported\n",
   );
 });
 
@@ -50,13 +50,22 @@ test("formatStatus: a region that has everything, and one that was cut off for l
     exposure("europe-west3", { entries: 70_000, bytes: 14_000_000, ageMs: null }),
   ];
   expect(formatStatus(situationWith({ rpoExposure }), createPaint(false))).toContain(
-    "asia-southeast1 nothing · europe-west3 70000 entries, 14.0 MB, of unknown age\n",
+    "asia-southeast1 has every commit · europe-west3 has not confirmed 70000 entries (14.0 MB, age unknown)\n",
   );
+});
+
+test("formatStatus: says that all regions have every commit only if each has confirmed it", () => {
+  const textWith = (...regions: readonly string[]): string =>
+    formatStatus(situationWith({ rpoExposure: regions.map((region) => exposure(region, {})) }), createPaint(false));
+  expect(textWith("asia-southeast1", "europe-west3")).toContain(
+    "replication: every commit is on disk in all regions\n",
+  );
+  expect(textWith("asia-southeast1")).not.toContain("all regions");
 });
 
 test("formatStatus: a single-region cluster lists no other regions", () => {
   const text = formatStatus(situationWith({ datacenters: [datacenter("us-east4")] }), createPaint(false));
-  expect(text).not.toContain("elsewhere");
+  expect(text).not.toContain("replication:");
 });
 
 test("formatStatus: shows lag in entries and in unapplied bytes", () => {
@@ -72,7 +81,7 @@ test("formatStatus: a partitioned region is labelled as cut off, not as unknown"
     situationWith({ datacenters: [datacenter("us-east4"), away, datacenter("europe-west3")] }, [cut]),
     createPaint(false),
   );
-  expect(text).toContain("asia-southeast1 cut off");
+  expect(text).toContain("replication: asia-southeast1 is cut off");
   expect(text).toContain("asia-southeast1 is cut off (kvorum fault heal)\n");
   expect(text).toMatch(/asia-southeast1-a .* cut off/);
 });

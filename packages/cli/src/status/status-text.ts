@@ -22,7 +22,7 @@ const COLUMNS: readonly Column[] = [
   { title: "applied", align: "right" },
   { title: "behind", align: "right" },
   { title: "age", align: "right" },
-  { title: "ships from", align: "left" },
+  { title: "replicates from", align: "left" },
 ];
 
 /** A summary, a table of the datacenters, anomalies and advice; ends with a newline. */
@@ -76,8 +76,8 @@ function formatLease({ datacenters, leader }: ClusterStatus): string | null {
     return null;
   }
   return lease.held
-    ? `region lease held for another ${formatSeconds(lease.expiresInMs)}`
-    : "region lease not held: the primary region rejects writes until a majority of regions is reachable";
+    ? `region lease: held (${formatSeconds(lease.expiresInMs)} left unless renewed)`
+    : "region lease: not held, so the primary region rejects writes until a majority of regions is reachable";
 }
 
 /** The RPO exposure of every other region; null if there is no other region, or no leader to report it. */
@@ -87,21 +87,26 @@ function formatExposures(
 ): string | null {
   const regions = new Set(datacenters.map(({ region }) => region));
   regions.delete(primaryRegion);
-  const texts = [...regions].map((region) => formatExposure(region, rpoExposure, cutOff));
-  return texts.length === 0 || leader === null ? null : `not on disk elsewhere yet: ${texts.join(" · ")}`;
+  if (regions.size === 0 || leader === null) {
+    return null;
+  }
+  const isUpToDate = (region: Region): boolean => rpoExposure.find((one) => one.region === region)?.entries === 0;
+  return [...regions].every(isUpToDate)
+    ? "replication: every commit is on disk in all regions"
+    : `replication: ${[...regions].map((region) => formatExposure(region, rpoExposure, cutOff)).join(" · ")}`;
 }
 
 /** Voters have no data on a region that has been partitioned since they started. */
 function formatExposure(region: Region, exposures: readonly RpoExposure[], cutOff: readonly Region[]): string {
   const exposure = exposures.find((candidate) => candidate.region === region);
   if (exposure === undefined) {
-    return `${region} ${cutOff.includes(region) ? "cut off" : "unknown"}`;
+    return `${region} ${cutOff.includes(region) ? "is cut off" : "has not reported"}`;
   }
   const { entries, bytes, ageMs } = exposure;
-  const age = ageMs === null ? "of unknown age" : `${ageMs.toFixed(1)} ms`;
+  const age = ageMs === null ? "age unknown" : `oldest ${ageMs.toFixed(1)} ms`;
   return entries === 0
-    ? `${region} nothing`
-    : `${region} ${counted(entries, "entry", "entries")}, ${formatBytes(bytes)}, ${age}`;
+    ? `${region} has every commit`
+    : `${region} has not confirmed ${counted(entries, "entry", "entries")} (${formatBytes(bytes)}, ${age})`;
 }
 
 function formatRow(
