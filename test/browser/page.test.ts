@@ -1,6 +1,6 @@
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { SCENE } from "../../packages/tools/console/src/page/testing/staged-updates.ts";
+import { SCENE, TOPOLOGY } from "../../packages/tools/console/src/page/testing/staged-updates.ts";
 import type { Update } from "../../packages/tools/console/src/protocol/update.ts";
 import { barriers, contentWidth, overflowing, overlapping } from "./rendered-page.ts";
 import { type StagedServer, serveStagedPage } from "./staged-page.ts";
@@ -113,6 +113,48 @@ test("page: on a phone nothing overflows, and no map labels overlap", async () =
   expect(await contentWidth(shown.page)).toBe(PHONE.viewport.width);
   expect(await overflowing(shown.page)).toEqual([]);
   expect(await overlapping(shown.page, ".map-name, .map-middle:not(.map-idle) span, .map-named span")).toEqual([]);
+});
+
+test("page: on a phone the map names a region without datacenters only once it has a client or a fault", async () => {
+  await using shown = await server.open(browser, PHONE);
+  const names = shown.page.locator(".map-client-region");
+  expect(await shown.page.locator(".map-client-region, .map-marker").count()).toBe(0);
+  const act = { kind: "listen", client: "a", region: "southamerica-east1" } as const;
+  const links = [{ from: "australia-southeast1", to: null, bothWays: true, partitioned: true }];
+  await tell(
+    shown.page,
+    { kind: "event", event: { kind: "acted", id: 1, atMs: 0, act } },
+    { kind: "scene", scene: { ...SCENE, links } },
+  );
+  await names.first().waitFor();
+  expect(await names.allTextContents()).toEqual(["São Paulo", "Sydney"]);
+});
+
+test("page: the largest fault menu takes at most half a phone's height, and explains the focused action", async () => {
+  await using shown = await server.open(browser, PHONE);
+  await shown.page.getByRole("button", { name: /^Frankfurt/ }).click();
+  const menu = shown.page.getByRole("dialog");
+  expect((await menu.boundingBox())?.height).toBeLessThanOrEqual(PHONE.viewport.height / 2);
+  await menu.getByRole("button", { name: "Kill" }).focus();
+  await menu.getByText("Kill: Crash it").waitFor();
+  await shown.page.keyboard.press("Enter");
+  expect(await faultsRequested(shown.page)).toMatchObject([{ kind: "kill" }]);
+});
+
+test("page: on a running cluster a lesson warns when it is opened, before it injects a fault", async () => {
+  await using shown = await server.open(browser, DESKTOP);
+  const { page } = shown;
+  const world = { mode: "live", topology: TOPOLOGY, seed: null } as const;
+  await tell(page, { kind: "world", world }, { kind: "scene", scene: SCENE });
+  await page.getByText("most then inject their own").waitFor();
+  const warning = page.getByText("writes may be lost permanently");
+  expect(await warning.count()).toBe(0);
+  await page.getByRole("button", { name: "A lost region" }).click();
+  await warning.waitFor();
+  await tell(page, { kind: "scene", scene: SCENE });
+  await page.locator(".lessons-words").waitFor();
+  expect(await warning.isVisible()).toBe(true);
+  expect(await faultsRequested(page)).toEqual([]);
 });
 
 for (const colorScheme of ["light", "dark"] as const) {

@@ -47,11 +47,7 @@ export function FaultCard({ target, opener, scene, topology, inflict, onClose }:
         {name} <small>{aboutTarget(target, scene)}</small>
       </h2>
       {asked === null ? (
-        <ul>
-          {menuOf(target, scene, topology).map((entry) => (
-            <Entry key={entry.title} entry={entry} choose={choose} />
-          ))}
-        </ul>
+        <Menu entries={menuOf(target, scene, topology)} choose={choose} />
       ) : (
         <div class="faults-question">
           <p>{asked.warning}</p>
@@ -67,40 +63,46 @@ export function FaultCard({ target, opener, scene, topology, inflict, onClose }:
   );
 }
 
-/** An entry with a single choice is a full-width button. */
-function Entry({ entry, choose }: { readonly entry: MenuEntry; readonly choose: (choice: Choice) => void }) {
-  const { title, hint, choices } = entry;
-  const only = choices.length === 1 ? choices[0] : undefined;
-  const description = (
-    <>
-      <span class="faults-title">{title}</span>
-      <span class="faults-hint">{hint}</span>
-    </>
-  );
+interface MenuProps {
+  readonly entries: readonly MenuEntry[];
+  readonly choose: (choice: Choice) => void;
+}
+
+/** An entry with variants has a row, and the others share the last row. One line explains the hovered or focused button. */
+function Menu({ entries, choose }: MenuProps) {
+  const [activeTitle, setActiveTitle] = useState<string | null>(null);
+  const active = entries.find(({ title }) => title === activeTitle);
+  const hasVariants = ({ choices }: MenuEntry): boolean => choices.length > 1;
+  const buttonsOf = (entry: MenuEntry) =>
+    entry.choices.map((choice) => (
+      <button
+        key={choice.label}
+        type="button"
+        class={choice.warning === null ? undefined : "faults-grave"}
+        aria-label={hasVariants(entry) ? `${entry.title}: ${choice.label}` : undefined}
+        aria-description={entry.hint}
+        onPointerEnter={() => setActiveTitle(entry.title)}
+        onFocus={() => setActiveTitle(entry.title)}
+        onClick={() => choose(choice)}
+      >
+        {choice.label}
+      </button>
+    ));
   return (
-    <li>
-      {only === undefined ? (
-        description
-      ) : (
-        <button type="button" class="faults-only" onClick={() => choose(only)}>
-          {description}
-        </button>
-      )}
-      {only === undefined ? (
-        <span class="faults-choices">
-          {choices.map((choice) => (
-            <button
-              key={choice.label}
-              type="button"
-              aria-label={`${title}: ${choice.label}`}
-              onClick={() => choose(choice)}
-            >
-              {choice.label}
-            </button>
-          ))}
-        </span>
-      ) : null}
-    </li>
+    <>
+      <ul>
+        {entries.filter(hasVariants).map((entry) => (
+          <li key={entry.title}>
+            <span class="faults-title">{entry.title}</span>
+            <span class="faults-choices">{buttonsOf(entry)}</span>
+          </li>
+        ))}
+      </ul>
+      <div class="faults-choices faults-actions">
+        {entries.filter((entry) => !hasVariants(entry)).flatMap(buttonsOf)}
+      </div>
+      <p class="faults-hint">{active === undefined ? "" : `${active.title}: ${active.hint}`}</p>
+    </>
   );
 }
 

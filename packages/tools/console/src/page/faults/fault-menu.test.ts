@@ -43,7 +43,9 @@ test("menuOf: a forced failover asks for confirmation, and says what may be lost
 });
 
 test("menuOf: the primary region is not offered as a failover target", () => {
-  expect(titles({ kind: "region", region: virginia }, SCENE).filter((title) => title.startsWith("Move"))).toEqual([]);
+  expect(titles({ kind: "region", region: virginia }, SCENE).filter((title) => title.startsWith("Fail over"))).toEqual(
+    [],
+  );
 });
 
 test("menuOf: a link can be cut in either direction", () => {

@@ -32,6 +32,11 @@ export function LessonView({ play, model, next, onBegin, onLeave }: LessonViewPr
           Leave
         </button>
       </header>
+      {model.world.value?.mode === "sim" || lesson.risk === null || stage.kind === "over" ? null : (
+        <p class="lessons-risk" role="alert">
+          This lesson affects the running cluster. {lesson.risk}
+        </p>
+      )}
       <StageView play={play} stage={stage} />
       {stage.kind === "preparing" || stage.kind === "acting" ? <PausedNote model={model} /> : null}
       {stage.kind === "over" || stage.kind === "stuck" ? (

@@ -31,6 +31,7 @@ export function LessonsPanel({ model }: { readonly model: Model }) {
         <>
           <p class="lessons-note">
             Six short lessons. You predict, the cluster answers. Each takes two or three minutes.
+            {world.mode === "sim" ? null : " Starting one heals this cluster's faults, and most then inject their own."}
           </p>
           <ol class="lessons-list">
             {LESSONS.map((lesson) => (
@@ -38,9 +39,6 @@ export function LessonsPanel({ model }: { readonly model: Model }) {
                 <button type="button" onClick={() => begin(lesson)}>
                   <strong>{lesson.title}</strong>
                   <span>{lesson.about}</span>
-                  {world.mode === "sim" || lesson.risk === null ? null : (
-                    <small>This cluster is real. {lesson.risk}</small>
-                  )}
                 </button>
               </li>
             ))}

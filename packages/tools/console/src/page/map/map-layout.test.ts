@@ -82,7 +82,7 @@ test.each(cases)("layoutMap: $name on $width px: no link label covers a region",
 });
 
 test.each(cases)("layoutMap: $name on $width px: names of client regions overlap nothing", ({ topology, size }) => {
-  const { clientRegions, regions, links } = layoutMap(topology, size);
+  const { clientRegions, regions, links } = layoutMap(topology, size, topology.clientRegions);
   const labels = clientRegions.flatMap(({ label }) => (label === null ? [] : { ...label, radius: 11 }));
   expect(labels.length).toBeGreaterThanOrEqual(size.width < 900 ? 0 : clientRegions.length - 1);
   for (const [i, one] of labels.entries()) {

@@ -45,7 +45,7 @@ const GAP = 8;
 const LABEL_OFFSET = (LABEL_HEIGHT - GAP) / 2;
 
 /** Every region's marker is in view and at its place. Names and rings of datacenters move aside where they would overlap. */
-export function layoutMap(topology: Topology, size: Size): MapLayout {
+export function layoutMap(topology: Topology, size: Size, clientRegionsInUse: readonly string[] = []): MapLayout {
   const rings = topology.regions.map(({ datacenters }) => ringOf(datacenters.length, size));
   const circles = rings.map((ring) => ring + DATACENTER_WIDTH / 2);
   const places = layOutMap([...topology.regions.map(({ region }) => region), ...topology.clientRegions]).regions;
@@ -77,7 +77,7 @@ export function layoutMap(topology: Topology, size: Size): MapLayout {
   return {
     ...size,
     regions,
-    clientRegions: placeClientRegions(topology.clientRegions, clientSpots, { taken, size }),
+    clientRegions: placeClientRegions(topology.clientRegions, clientSpots, { taken, size, inUse: clientRegionsInUse }),
     links,
     view,
   };

@@ -48,7 +48,8 @@ export function MapPanel({ model, topology, scene, openMenu, children }: MapPane
   const kinds = useMemo(() => hiddenKinds(hidden), [hidden]);
   const [isTableSeen, setTableSeen] = useState(false);
   const isStill = useMedia("(prefers-reduced-motion: reduce)");
-  const layout = useMemo(() => layoutMap(topology, size ?? SIZE_FIRST), [topology, size]);
+  const inUse = useClientRegionsInUse(model, topology, scene);
+  const layout = useMemo(() => layoutMap(topology, size ?? SIZE_FIRST, inUse), [topology, size, inUse.join()]);
   const seriesOf = useMemo(() => regionColors(topology), [topology]);
   const toggle = (flowStyle: FlowStyle): void =>
     setHidden(new Set(hidden.has(flowStyle) ? [...hidden].filter((one) => one !== flowStyle) : [...hidden, flowStyle]));
@@ -72,7 +73,11 @@ export function MapPanel({ model, topology, scene, openMenu, children }: MapPane
         {children}
       </div>
       <div class="map-below">
-        <MapLegend hasClientRegions={layout.clientRegions.length > 0} hidden={hidden} onToggle={toggle} />
+        <MapLegend
+          hasClientRegions={layout.clientRegions.some(({ isDrawn }) => isDrawn)}
+          hidden={hidden}
+          onToggle={toggle}
+        />
         <button
           type="button"
           aria-expanded={isTableSeen}
@@ -90,6 +95,25 @@ export function MapPanel({ model, topology, scene, openMenu, children }: MapPane
 function regionColors({ regions, clientRegions }: Topology): (region: string) => string {
   const all = [...regions, ...clientRegions.map((region) => ({ region, datacenters: [] }))];
   return (region) => regionClass(all, region);
+}
+
+/** The client-only regions that have a fault, or from which a client has sent a request. */
+function useClientRegionsInUse(model: Model, { clientRegions }: Topology, scene: Scene): readonly string[] {
+  // No state is needed: every new scene renders the map again.
+  const senders = useRef(new Set<string>()).current;
+  useEffect(
+    () =>
+      model.onFlows((flows) => {
+        for (const { from } of flows) {
+          senders.add(from);
+        }
+      }),
+    [model, senders],
+  );
+  const acted = new Set(model.records.value.flatMap(({ act }) => ("region" in act ? act.region : [])));
+  return clientRegions.filter(
+    (region) => senders.has(region) || acted.has(region) || linkFaultAt(scene, region) !== null,
+  );
 }
 
 /** Tracks a media query, such as prefers-reduced-motion. */
@@ -129,17 +153,19 @@ function MapBackground({ layout, topology, scene, seriesOf }: MapGroundProps) {
           <circle class="map-people" cx={marker.x} cy={marker.y} r="2.5" />
         </g>
       ))}
-      {layout.clientRegions.map(({ region, x, y, radius, label }) => (
-        <g key={region}>
-          {label === null ? null : <line class="map-pointer" x1={x} y1={y} x2={label.x} y2={label.y} />}
-          <circle
-            class={linkFaultAt(scene, region) === "cut" ? "map-marker map-unreached" : "map-marker"}
-            cx={x}
-            cy={y}
-            r={radius}
-          />
-        </g>
-      ))}
+      {layout.clientRegions
+        .filter(({ isDrawn }) => isDrawn)
+        .map(({ region, x, y, radius, label }) => (
+          <g key={region}>
+            {label === null ? null : <line class="map-pointer" x1={x} y1={y} x2={label.x} y2={label.y} />}
+            <circle
+              class={linkFaultAt(scene, region) === "cut" ? "map-marker map-unreached" : "map-marker"}
+              cx={x}
+              cy={y}
+              r={radius}
+            />
+          </g>
+        ))}
     </svg>
   );
 }

@@ -21,7 +21,9 @@ export interface PlacedRegion extends Point {
 }
 
 export interface ClientRegion extends PlacedRegion {
-  /** Where its name is; null if there is no space for it nearby. */
+  /** A narrow map draws only the regions that are in use. */
+  readonly isDrawn: boolean;
+  /** Where its name is; null if it is not drawn, or if there is no space for it nearby. */
   readonly label: Box | null;
 }
 
@@ -31,19 +33,29 @@ const NAME_HEIGHT = 24;
 const CHARACTER_WIDTH = 7;
 /** On a wide map, the lower left corner lists the active faults. */
 const CORNER: Box = { x: 170, y: 0, width: 340, height: 64 };
-const CORNER_WIDTH_MIN = 500;
+/** A narrower map has no space for that list, or for a dozen names. */
+const WIDE_MAP_PX_MIN = 500;
 /** The maximum displacement from the ideal position, and its steps. */
 const [RINGS, RING_PX, RING_SPOTS] = [56, 2, 12];
 
-/** @param spots geographic positions, in the order of the regions @param taken boxes already occupied */
+interface Surroundings {
+  /** Boxes already occupied. */
+  readonly taken: readonly Box[];
+  readonly size: Size;
+  /** The regions with clients or faults. */
+  readonly inUse: readonly string[];
+}
+
+/** @param spots geographic positions, in the order of the regions */
 export function placeClientRegions(
   regions: readonly Region[],
   spots: readonly Point[],
-  { taken, size }: { readonly taken: readonly Box[]; readonly size: Size },
+  { taken, size, inUse }: Surroundings,
 ): readonly ClientRegion[] {
+  const isNarrow = size.width < WIDE_MAP_PX_MIN;
   const written = [
     ...taken,
-    ...(size.width < CORNER_WIDTH_MIN ? [] : [{ ...CORNER, y: size.height - CORNER.height / 2 }]),
+    ...(isNarrow ? [] : [{ ...CORNER, y: size.height - CORNER.height / 2 }]),
     // The box of a name is higher than its text, which leaves space for a marker.
     ...spots.map((spot) => ({ ...spot, width: 4 * RADIUS, height: 1 })),
   ];
@@ -52,7 +64,8 @@ export function placeClientRegions(
   return longestFirst.map((region) => {
     const marker = spots[regions.indexOf(region)] ?? { x: 0, y: 0 };
     const name = placeOf(region);
-    const boxes = spotsAround(marker).map((spot) => ({
+    const isDrawn = !isNarrow || inUse.includes(region);
+    const boxes = (isDrawn ? spotsAround(marker) : []).map((spot) => ({
       ...spot,
       width: name.length * CHARACTER_WIDTH,
       height: NAME_HEIGHT,
@@ -61,7 +74,7 @@ export function placeClientRegions(
     if (label !== null) {
       written.push(label);
     }
-    return { ...marker, marker, region, name, radius: RADIUS, datacenters: [], label };
+    return { ...marker, marker, region, name, radius: RADIUS, datacenters: [], isDrawn, label };
   });
 }
 
