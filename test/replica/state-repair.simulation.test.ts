@@ -65,7 +65,7 @@ test("log repair: a sole voter with a corrupt old entry sends a snapshot instead
   await using cluster = await createSimCluster({
     topology,
     seed: 1,
-    createDisk: (disk) => createSimFileDisk({ ...disk, fileBytes: 2 ** 20 }),
+    createDisk: (disk) => createSimFileDisk({ ...disk, fileBytes: () => 2 ** 20 }),
   });
   const [voter, learner] = [cluster.datacenter("voter"), cluster.datacenter("learner")];
   // More than the entries that a voter keeps in memory.

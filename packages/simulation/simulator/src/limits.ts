@@ -97,6 +97,8 @@ export const REBUILD = {
   /** Shorter than the shortest flush. */
   writeIntervalMs: 40,
   flushesMs: [100, 200, 400],
+  /** A rollover takes several flushes. As in production it must be rare, or the disk would write only some kB a second. */
+  logFileBytes: 4 * 1024 * 1024,
   /** Writes precede each fault for this long: less than the shortest region lease. */
   leadMs: 300,
 } as const;

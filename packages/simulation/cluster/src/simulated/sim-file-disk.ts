@@ -6,15 +6,16 @@ import { createSimMemoryDisk, type DiskOptions, type SimDisk } from "./sim-disk.
 const FAILING_SHARE = 0.5;
 
 export interface FileDiskOptions extends DiskOptions, Pick<MemoryDiskOptions, "onLogEvent"> {
-  /** The size at which the log rolls over to a new file, in bytes. */
-  readonly fileBytes: number;
+  /** The size at which the log rolls over to a new file, in bytes. Called at each start of the node. */
+  readonly fileBytes: () => number;
 }
 
 export function createSimFileDisk(options: FileDiskOptions): SimDisk {
   const random = options.random.stream("log");
   const failsFlush = (): boolean => random.float() < FAILING_SHARE && options.failsFlush();
-  const settings = { fileBytes: options.fileBytes, random, failsFlush };
-  const disk = createSimMemoryDisk(options, (memory, clock) => openFileLogStores(memory, clock, settings));
+  const disk = createSimMemoryDisk(options, (memory, clock) =>
+    openFileLogStores(memory, clock, { fileBytes: options.fileBytes(), random, failsFlush }),
+  );
   return {
     ...disk,
     read: () => readFileLogStores(disk.memory),

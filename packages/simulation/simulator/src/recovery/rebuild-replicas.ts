@@ -24,6 +24,7 @@ export async function rebuildReplicas(run: RecoveryRun, faults: FaultSchedule): 
   const cause = `after ${isFailover ? "a forced failover" : "a wipe"}, with flushes of ${flushMs} ms`;
   let isWriting = true;
   const writing = writeWhile(run, () => isWriting);
+  run.world.logFileBytes = REBUILD.logFileBytes;
   try {
     await run.sleep(REBUILD.leadMs);
     // A forced failover may discard entries that the former voters have shown.
@@ -41,6 +42,7 @@ export async function rebuildReplicas(run: RecoveryRun, faults: FaultSchedule): 
     await run.until("the rebuilt nodes have started", () => nodes.every(({ replica }) => replica !== null));
     await Promise.all(nodes.map((node) => checkServesAgain(run, node, { shownIndex, cause })));
   } finally {
+    run.world.logFileBytes = null;
     isWriting = false;
     await writing;
   }
@@ -73,10 +75,7 @@ async function failOverWithLoss(run: RecoveryRun): Promise<void> {
   network.breakConnections(link);
 }
 
-/**
- * The time limit starts once the node has applied what the cluster had committed at its return. Until then it must keep advancing,
- * at any rate: the simulator's small log files take several slow flushes for every few entries.
- */
+/** The time limit starts once the node has applied what the cluster had committed at its return. */
 async function checkServesAgain(
   run: RecoveryRun,
   node: SimDatacenter,
@@ -85,14 +84,9 @@ async function checkServesAgain(
   const { clock, statuses } = run.cluster;
   const epoch = Math.max(...statuses.map((status) => status.epoch));
   const index = Math.max(...statuses.map((status) => (status.epoch === epoch ? status.commitIndex : 0)));
-  let appliedIndex = 0;
   for (let deadlineMs = clock.nowMs() + LIVENESS_MS_MAX; ; await run.sleep(INSPECTION_INTERVAL_MS)) {
     const { status } = node;
     const hasData = status?.lineage.at(-1)?.epoch === epoch && status.appliedIndex >= index;
-    if (!hasData && status !== null && status.appliedIndex > appliedIndex) {
-      appliedIndex = status.appliedIndex;
-      deadlineMs = clock.nowMs() + LIVENESS_MS_MAX;
-    }
     deadlineMs = hasData ? Math.min(deadlineMs, clock.nowMs() + PROGRESS.settleMs) : deadlineMs;
     const outcome = await read(node, { level: "eventual" });
     const servedIndex = indexOf(outcome);

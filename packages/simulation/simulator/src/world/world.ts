@@ -33,6 +33,8 @@ export class SimulatedWorld {
   readonly trace = new Trace();
   readonly probes = new Probes();
   readonly cluster: SimCluster;
+  /** If set, a node that starts uses this size of log files instead of the one that its disk drew. */
+  logFileBytes: number | null = null;
   /** By commit id: whether its client has a response to the last attempt. */
   readonly #isAnswered = new Map<string, boolean>();
 
@@ -49,7 +51,8 @@ export class SimulatedWorld {
       time: this.time,
       flushJitterShare: FLUSH_JITTER_SHARE,
       createDisk: (options) => {
-        const fileBytes = drawOne(options.random.stream("file size"), LOG_FILE_BYTES_CHOICES);
+        const drawnBytes = drawOne(options.random.stream("file size"), LOG_FILE_BYTES_CHOICES);
+        const fileBytes = (): number => this.logFileBytes ?? drawnBytes;
         const disk = createSimFileDisk({ ...options, fileBytes, onLogEvent: (event) => this.probes.hit(event) });
         return checkDurability(disk, (loss) =>
           onViolation({ judge: "durable-log", message: `${options.datacenter} ${loss}` }),
