@@ -31,7 +31,7 @@ import { keyNameOf } from "./key-names.ts";
 import type { OutcomeText } from "./outcome.ts";
 import { comparable, type Finding } from "./race-report.ts";
 import type { ActionsRun, RaceAction } from "./run-actions.ts";
-import { RunChecker } from "./run-checker.ts";
+import { RunChecker, type Violation } from "./run-checker.ts";
 import { exactText, programOf, type Subject } from "./serial-outcomes.ts";
 
 export type Anomaly = Omit<Finding, "pairs" | "routes" | "ids" | "isAccepted"> & {
@@ -77,41 +77,13 @@ export async function checkPair(given: Subject, { onAnomaly, shouldStop }: PairL
   const program = programOf(subject, "concurrent");
   const seen = new Set<string>();
   const counts = new Map<string, number>();
-  const minimize = async (run: ActionsRun, found: Classification, mistake: string): Promise<Anomaly> => {
-    // Shrinking must not turn one race into another.
-    const diagnosisIn = (other: Classification | undefined): Diagnosis | undefined =>
-      other?.kind === found.kind && (other.isConfirmed === found.isConfirmed || hasDeviation(run))
-        ? other.diagnoses.find((diagnosis) => !found.isConfirmed || mistakeOf(diagnosis, run, subject) === mistake)
-        : undefined;
-    let diagnosis: Diagnosis | undefined;
-    let { harm } = found;
-    const stillFails = async (other: ActionsRun): Promise<boolean> => {
-      const violation = await checker.findViolation(other);
-      diagnosis = diagnosisIn(violation);
-      harm = violation?.harm ?? harm;
-      return diagnosis !== undefined;
-    };
-    const smallest = await shrink(program, run, stillFails, subject.options.isBudgetSpent);
-    const last = mustExist<Diagnosis>(diagnosis, "the diagnosis of the shrunk run");
-    const describeAs = (shown: ActionsRun, it: Diagnosis, effect: Pick<Classification, "kind" | "harm">): Anomaly =>
-      withHiddenValues(subject.hide, () => describe(shown, effect, it, serial.runs, subject));
-    const anomaly = describeAs(smallest, last, { kind: found.kind, harm });
-    const createChooser =
-      found.kind === "race" && !found.isConfirmed && last.released === undefined
-        ? interleaveAtRead(smallest)
-        : undefined;
-    const direct = createChooser && (await program(createChooser, true));
-    const violation = direct && (await checker.findViolation(direct));
-    const [decision] = violation?.kind === "race" ? violation.diagnoses : [];
-    if (
-      direct === undefined ||
-      violation === undefined ||
-      (decision?.cause !== "unchecked-read" && decision?.cause !== "phantom")
-    ) {
-      return anomaly;
+  let inconclusiveReason: string | undefined;
+  const findViolation = async (run: ActionsRun): Promise<Violation | undefined> => {
+    const result = await checker.check(run);
+    if (result.kind === "inconclusive") {
+      inconclusiveReason ??= result.explanation;
     }
-    const { releasedIds, ...blamed } = describeAs(direct, decision, violation);
-    return { ...blamed, releasedIds: [anomaly.id, ...releasedIds, ...anomaly.releasedIds] };
+    return result.kind === "race" ? result.violation : undefined;
   };
   let runs = 0;
   const cacheFills = new Set<string>();
@@ -122,7 +94,7 @@ export async function checkPair(given: Subject, { onAnomaly, shouldStop }: PairL
     for (const key of cacheFillsOf(run, serial.runs)) {
       cacheFills.add(key);
     }
-    const found = await checker.findViolation(run);
+    const found = await findViolation(run);
     for (const diagnosis of found?.diagnoses ?? []) {
       const mistake = mistakeOf(diagnosis, run, subject);
       const variant = `${found?.kind} ${mistake} ${found?.harm}`;
@@ -131,7 +103,7 @@ export async function checkPair(given: Subject, { onAnomaly, shouldStop }: PairL
       if (found !== undefined && !seen.has(example) && count < MISTAKE_EXAMPLES_MAX) {
         seen.add(example);
         counts.set(variant, count + 1);
-        const anomaly = await minimize(run, found, mistake);
+        const anomaly = await minimize({ run, found, mistake }, checker, findViolation);
         // The calls show a decision on an outdated read, whatever its effect.
         if (found.lacksEvidenceOfCalls && (!anomaly.isCertain || isOverwrite(anomaly))) {
           withoutEvidence.push(anomaly);
@@ -149,8 +121,48 @@ export async function checkPair(given: Subject, { onAnomaly, shouldStop }: PairL
   for (const [, anomaly] of [...doubtful].filter(([key]) => !cacheFills.has(key))) {
     await onAnomaly(anomaly);
   }
-  const { inconclusiveReason, dependsOnMemory } = checker;
-  return { ...coverage, inconclusiveReason, withdrawn: dependsOnMemory ? withoutEvidence : [] };
+  return { ...coverage, inconclusiveReason, withdrawn: checker.dependsOnMemory ? withoutEvidence : [] };
+}
+
+/** Describes the shortest schedule that still has the mistake. */
+async function minimize(
+  { run, found, mistake }: { readonly run: ActionsRun; readonly found: Classification; readonly mistake: string },
+  { subject, serial }: RunChecker,
+  findViolation: (run: ActionsRun) => Promise<Violation | undefined>,
+): Promise<Anomaly> {
+  const program = programOf(subject, "concurrent");
+  // Shrinking must not turn one race into another.
+  const diagnosisIn = (other: Classification | undefined): Diagnosis | undefined =>
+    other?.kind === found.kind && (other.isConfirmed === found.isConfirmed || hasDeviation(run))
+      ? other.diagnoses.find((diagnosis) => !found.isConfirmed || mistakeOf(diagnosis, run, subject) === mistake)
+      : undefined;
+  let diagnosis: Diagnosis | undefined;
+  let { harm } = found;
+  const stillFails = async (other: ActionsRun): Promise<boolean> => {
+    const violation = await findViolation(other);
+    diagnosis = diagnosisIn(violation);
+    harm = violation?.harm ?? harm;
+    return diagnosis !== undefined;
+  };
+  const smallest = await shrink(program, run, stillFails, subject.options.isBudgetSpent);
+  const last = mustExist<Diagnosis>(diagnosis, "the diagnosis of the shrunk run");
+  const describeAs = (shown: ActionsRun, it: Diagnosis, effect: Pick<Classification, "kind" | "harm">): Anomaly =>
+    withHiddenValues(subject.hide, () => describe(shown, effect, it, serial.runs, subject));
+  const anomaly = describeAs(smallest, last, { kind: found.kind, harm });
+  const createChooser =
+    found.kind === "race" && !found.isConfirmed && last.released === undefined ? interleaveAtRead(smallest) : undefined;
+  const direct = createChooser && (await program(createChooser, true));
+  const violation = direct && (await findViolation(direct));
+  const [decision] = violation?.kind === "race" ? violation.diagnoses : [];
+  if (
+    direct === undefined ||
+    violation === undefined ||
+    (decision?.cause !== "unchecked-read" && decision?.cause !== "phantom")
+  ) {
+    return anomaly;
+  }
+  const { releasedIds, ...blamed } = describeAs(direct, decision, violation);
+  return { ...blamed, releasedIds: [anomaly.id, ...releasedIds, ...anomaly.releasedIds] };
 }
 
 /**

@@ -202,7 +202,7 @@ function statusesOf({ outcome }: ActionsRun): string | undefined {
     .join();
 }
 
-export function isLineOf(key: Uint8Array): (line: string) => boolean {
+function isLineOf(key: Uint8Array): (line: string) => boolean {
   const start = `${formatValue(partsOfKey(key))} `;
   return (line) => line.startsWith(start);
 }

@@ -8,7 +8,7 @@ import type { SentRequest } from "@kvorum/hook/replay";
 import { partsOfVersionstamp, singleKeyRange } from "@kvorum/keyspace";
 import { readRanges, type WrittenKey } from "@kvorum/kv";
 import type { Log, Snapshot } from "../model/log.ts";
-import { decodeStored, formatValue, type MapLeaf, partsOfKey, Words } from "../report/format-value.ts";
+import { collectionOf, decodeStored, formatValue, type MapLeaf, partsOfKey, Words } from "../report/format-value.ts";
 import type { Step } from "../run/trace.ts";
 
 export interface ActionResult {
@@ -34,6 +34,16 @@ export interface OutcomeText {
   readonly results: readonly string[];
   /** Sorted. */
   readonly data: readonly string[];
+  /** Absent if the text has no masks. */
+  readonly maskingOf?: (key: Uint8Array) => Masking;
+}
+
+/** What the masks hide of a key's value. */
+interface Masking {
+  /** Some part is masked that setup did not write. */
+  readonly hasMask: boolean;
+  /** One mask replaces the whole value. */
+  readonly isOpaque: boolean;
 }
 
 export interface ResponseText {
@@ -139,7 +149,7 @@ function bodyValue(text: string, type: string | null): unknown {
 }
 
 export function formatOutcome({ results, changes }: RunOutcome, mapLeaf: MapLeaf = (text) => text): OutcomeText {
-  const leaf: MapLeaf = (text) => mapLeaf(text.replace(VERSIONSTAMP, "<versionstamp>"));
+  const leaf: MapLeaf = (text) => mapLeaf(withoutVersionstamps(text));
   return {
     results: results.map(({ verb, value }) => `${verb} ${formatValue(value, leaf)}`),
     data: changes.map((change) => formatChange(change, leaf)).sort(),
@@ -166,12 +176,53 @@ export function maskOutcome(
   const arranged = <T extends object>(part: T): T =>
     isOrdered || !("value" in part) ? part : { ...part, value: withoutOrder(part.value, anonymous) };
   const changes = sortedBy(outcome.changes.map(arranged), (change) => formatChange(change, anonymous));
-  return formatOutcome({ ...outcome, results: outcome.results.map(arranged), changes }, (text) => {
+  const masked = formatOutcome({ ...outcome, results: outcome.results.map(arranged), changes }, (text) => {
     if (isVolatile(text) && !masks.has(text) && !NOT_AN_ID.test(text)) {
       masks.set(text, `<id ${masks.size - initial.size + 1}>`);
     }
     return anonymous(text);
   });
+  return { ...masked, maskingOf: (key) => maskingOf(key, changes, anonymous, initial) };
+}
+
+/** @param initial the leaves that setup wrote */
+function maskingOf(key: Uint8Array, changes: readonly Change[], mask: MapLeaf, initial: ReadonlySet<string>): Masking {
+  const isMasked = (leaf: string): boolean => mask(leaf) !== leaf;
+  const leavesIn = (value: unknown): readonly string[] => {
+    const leaves = new Set<string>();
+    formatValue(value, collectInto(leaves));
+    return [...leaves].map(withoutVersionstamps);
+  };
+  const collection = collectionOf(key) ?? "";
+  const namesCollection = ({ kind: _, ...parts }: Change): boolean =>
+    leavesIn(Object.values(parts)).some((leaf) => mask(leaf).includes(collection));
+  // A key that is itself masked differs in each repetition, so the changes that name its collection stand for it.
+  const own = findChange(changes, key, (leaf) => mask(withoutVersionstamps(leaf)));
+  const related = own === undefined ? changes.filter(namesCollection) : [own];
+  const leaves = related.flatMap((change) => leavesIn("value" in change ? change.value : change.key));
+  const [first] = related;
+  const isOneLeaf = related.length === 1 && first?.kind === "set" && formatValue(first.value, () => "") === "";
+  return {
+    hasMask: leaves.some((leaf) => isMasked(leaf) && !initial.has(leaf)),
+    isOpaque: isOneLeaf && leaves.every(isMasked),
+  };
+}
+
+/** The key's line of formatOutcome(). Undefined if the run did not change the key. */
+export function formatChangeOf({ changes }: RunOutcome, key: Uint8Array): string | undefined {
+  const change = findChange(changes, key, withoutVersionstamps);
+  return change && formatChange(change, withoutVersionstamps);
+}
+
+/** Undefined also if `leaf` replaces a part of the key. */
+function findChange(changes: readonly Change[], key: Uint8Array, leaf: MapLeaf): Change | undefined {
+  const wanted = formatValue(partsOfKey(key));
+  const own = changes.filter((change) => "key" in change && formatValue(change.key, leaf) === wanted);
+  return sortedBy(own, (change) => formatChange(change, leaf))[0];
+}
+
+function withoutVersionstamps(text: string): string {
+  return text.replace(VERSIONSTAMP, "<versionstamp>");
 }
 
 /**

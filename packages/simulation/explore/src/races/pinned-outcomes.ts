@@ -13,19 +13,20 @@ import { exactText, keyOf, programOf, SerialOutcomes, type Subject } from "./ser
 
 export type PinnedComparison =
   /** A serial order gives exactly this outcome. */
-  | { readonly kind: "serial" }
+  | { readonly kind: "equal" }
   | ({ readonly kind: "different"; readonly text: OutcomeText; readonly repetition: Repetition } & Omit<
       References,
       "runs"
     >)
-  /** A serial order gives it, apart from values that could not be pinned. They are masked in the text, if they are known. */
-  | { readonly kind: "similar"; readonly text?: OutcomeText; readonly repetition: Repetition }
-  /** The actions do something else with pinned values, such as waiting for the clock. */
-  | { readonly kind: "not-repeatable" };
+  /** A serial order gives it, apart from values that could not be pinned. They are masked in the text. */
+  | { readonly kind: "similar"; readonly text: OutcomeText; readonly repetition: Repetition }
+  /** Pinning may have hidden a lost entry. Without a repetition: the actions do something else, such as waiting for the clock. */
+  | { readonly kind: "unknown"; readonly repetition?: Repetition };
 
 export interface Repetition {
   readonly run: ActionsRun;
   readonly serial: SerialOutcomes;
+  readonly isPinned: boolean;
 }
 
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
@@ -43,17 +44,17 @@ export class PinnedOutcomes {
   async compare(original: ActionsRun): Promise<PinnedComparison> {
     const distinct = await this.#repeat(original, "distinct");
     if (distinct?.serial.hasExactly(distinct.run)) {
-      return { kind: "serial" };
+      return { kind: "equal" };
     }
     const equal = await this.#repeat(original, "equal");
     if (equal === undefined) {
-      return { kind: "not-repeatable" };
+      return { kind: "unknown" };
     }
     const { run, serial } = equal;
     if (serial.hasExactly(run)) {
       // Equal times and UUIDs merge the entries of a map that has them as keys, which could hide a lost entry.
       const hasSerialSize = distinct?.serial.runs.map(sizeOf).includes(sizeOf(distinct.run));
-      return hasSerialSize ? { kind: "serial" } : { kind: "similar", repetition: equal };
+      return hasSerialSize ? { kind: "equal" } : { kind: "unknown", repetition: equal };
     }
     const [text, texts] = [await serial.mask(run, "concurrent"), await serial.masked()];
     return texts.map(keyOf).includes(keyOf(text))
@@ -77,7 +78,7 @@ export class PinnedOutcomes {
       }
       const serial = this.#serial.get(values) ?? (await SerialOutcomes.find(subject));
       this.#serial.set(values, serial);
-      return { run, serial };
+      return { run, serial, isPinned: true };
     } catch (error) {
       if (!(error instanceof KvorumError) || error.code !== "invalid_argument") {
         throw error;

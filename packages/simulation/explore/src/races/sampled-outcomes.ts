@@ -6,8 +6,8 @@ import { createPrng, mustExist } from "@kvorum/base";
 import { MEMORY_SAMPLES, REPEATABLE_SAMPLES } from "../limits.ts";
 import type { Mode } from "../run/scheduler.ts";
 import { follow, type Schedule, scheduleOf } from "../run/trace.ts";
-import { isLineOf, type References } from "./classify-run.ts";
-import { factsOf, formatOutcome, maskOutcome, type OutcomeText, type RunOutcome } from "./outcome.ts";
+import type { References } from "./classify-run.ts";
+import { factsOf, formatChangeOf, maskOutcome, type OutcomeText, type RunOutcome } from "./outcome.ts";
 import { callsOf } from "./pinned-outcomes.ts";
 import type { ActionsRun } from "./run-actions.ts";
 import { exactText, keyOf, type SerialOutcomes, type Subject } from "./serial-outcomes.ts";
@@ -142,7 +142,7 @@ class Samples {
 
   hasOwnValues(key: Uint8Array, others: readonly Samples[]): boolean {
     const linesOf = (samples: Samples): readonly (string | undefined)[] =>
-      samples.#outcomes.map((outcome) => formatOutcome(outcome).data.find(isLineOf(key)));
+      samples.#outcomes.map((outcome) => formatChangeOf(outcome, key));
     const own = new Set(linesOf(this));
     return own.size <= this.#outcomes.length / 2 && !others.flatMap(linesOf).some((line) => own.has(line));
   }
