@@ -1,12 +1,22 @@
 // The search on generated routes whose answers are known. KVORUM_ROUTE_SEEDS=1..250 tries 500 routes.
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { mustExist } from "@kvorum/base";
 import { afterAll, expect, test } from "vitest";
+import { parse } from "yaml";
 import { breaksOnDeno, type GeneratedRoute, loadRoute, twinsOf, type Verdict, verdictOf } from "./generated-routes.ts";
 import { type Application, record, replay } from "./replayed-application.ts";
 
+/** A route that once got a wrong verdict. Its source is stored, because a seed draws another route when the generator changes. */
+interface RegressionRoute extends GeneratedRoute {
+  readonly title: string;
+  readonly verdict: Verdict;
+}
+
+const REGRESSIONS_DIRECTORY = join(import.meta.dirname, "regression-routes");
+const regressions = readdirSync(REGRESSIONS_DIRECTORY).map(
+  (name): RegressionRoute => parse(readFileSync(join(REGRESSIONS_DIRECTORY, name), "utf8")),
+);
 const [first = 1, last = first] = (process.env.KVORUM_ROUTE_SEEDS ?? "1..4").split("..").map(Number);
 const routes = Array.from({ length: last - first + 1 }, (_, i) => twinsOf(first + i)).flat();
 const directory = mkdtempSync(join(tmpdir(), "kvorum-routes-"));
@@ -34,20 +44,8 @@ test("generated routes: no false pass or wrong line, at most 1% false races, and
   expect(labels["not checked"].length, summary).toBeLessThanOrEqual(0.05 * routes.length);
 });
 
-test.for([
-  ["finds a lost field among values that cycle in memory", 2035, true, "right"],
-  ["passes a retry beside a middleware's overwrite", 2037, false, "right"],
-  ["passes a list that a retry repeats", 2064, false, "right"],
-  ["passes a retry that draws a whole cycle of values", 2072, false, "right"],
-  ["blames the decision, and not a middleware's overwrite", 2116, true, "right"],
-  ["blames the decision if a timer precedes each commit", 3035, true, "right"],
-  ["finds an entry that a retry loses among ids from memory", 4100, true, "right"],
-  ["blames a decision on a list", 5050, true, "right"],
-  ["does not pass an outdated decision whose value is opaque", 6136, true, "not checked"],
-  ["reports no race that memory may have caused", 7043, false, "not checked"],
-] as const)("generated routes: the search %s", async ([, seed, isRacy, verdict]) => {
-  const [racy, safe] = twinsOf(seed);
-  expect(await search(mustExist(isRacy ? racy : safe, "a twin"))).toBe(verdict);
+test.for(regressions.map((it) => [it.title, it] as const))("stored routes: the search %s", async ([, route]) => {
+  expect(await search(route)).toBe(route.verdict);
 });
 
 async function search(route: GeneratedRoute): Promise<Verdict> {
