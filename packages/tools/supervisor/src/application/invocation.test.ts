@@ -1,11 +1,12 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, sep } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { planInvocation } from "./invocation.ts";
 
 function planOf(command: string, files: Record<string, object | string> = {}) {
-  const directory = mkdtempSync(join(tmpdir(), "kvorum-task-"));
+  // A shell must quote every path of Windows. The space makes it so on all platforms.
+  const directory = mkdtempSync(join(tmpdir(), "kvorum task-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   mkdirSync(join(directory, "src"));
   for (const [name, content] of Object.entries(files)) {
@@ -17,6 +18,8 @@ function planOf(command: string, files: Record<string, object | string> = {}) {
     text: plan.args
       .join(" ")
       .replaceAll(directory, "DIR")
+      .replaceAll(directory.replaceAll("'", `'"'"'`), "DIR")
+      .replaceAll(`DIR${sep}`, "DIR/")
       .replace(/ ['"]*--preload=data:\S+/g, ""),
   };
 }
@@ -55,16 +58,15 @@ test.each([
   ["-c=../other.jsonc start", `-c=../other.jsonc --cwd DIR --eval ${SERVE} other.ts`],
   ["--cwd . --env-file dev:a --cwd", `--env-file --cwd DIR/src --eval ${SERVE} $FLAGS a.ts --cwd`],
   ["dev:*", `--cwd DIR --eval deno task -q --eval '(${SERVE} $FLAGS a.ts) & (b)'`],
-  ["moved", `--cwd DIR --eval cd src && deno task --cwd DIR/src --eval '${SERVE} api.ts'`],
-  ["--filter api start", `--cwd DIR --eval deno task --cwd DIR/src --eval '${SERVE} api.ts'`],
+  ["moved", `--cwd DIR --eval cd src && deno task --cwd 'DIR/src' --eval '${SERVE} api.ts'`],
+  ["--filter api start", `--cwd DIR --eval deno task --cwd 'DIR/src' --eval '${SERVE} api.ts'`],
 ])("invocation: deno task %s runs as deno task %s", (given, expected) => {
   const tasks = {
-    ...{
-      grouped: "(deno serve -A a.ts)>log",
-      quoted: 'echo "a \\" ; deno serve a.ts"',
-      moved: "cd src && deno task start",
-    },
-    ...{ "dev:a": "deno serve -A $FLAGS a.ts", "dev:b": "b" },
+    grouped: "(deno serve -A a.ts)>log",
+    quoted: 'echo "a \\" ; deno serve a.ts"',
+    moved: "cd src && deno task start",
+    "dev:a": "deno serve -A $FLAGS a.ts",
+    "dev:b": "b",
   };
   const files = {
     "deno.json": { tasks, workspace: ["./src"] },
@@ -77,7 +79,7 @@ test.each([
 test("invocation: nested tasks and NODE_OPTIONS keep the hook", () => {
   const tasks = { start: "deno task api", api: "NODE_OPTIONS=-x node a.js" };
   expect(planOf("deno task start 1", { "deno.json": { tasks } }).text).toBe(
-    `deno task --cwd DIR --eval deno task --cwd DIR --eval 'NODE_OPTIONS="$NODE_OPTIONS "-x node a.js' 1`,
+    `deno task --cwd DIR --eval deno task --cwd 'DIR' --eval 'NODE_OPTIONS="$NODE_OPTIONS "-x node a.js' 1`,
   );
 });
 
