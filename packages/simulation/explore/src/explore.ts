@@ -8,6 +8,7 @@ import { formatRows, rowsOf } from "./report/format-trace.ts";
 import { FAULTS, type Fault } from "./run/gateway.ts";
 import type { Run } from "./run/run.ts";
 import { openKvIn, withRunner } from "./run/runner.ts";
+import { findApplicationLine } from "./run/stacks.ts";
 import { type Failure, follow, scheduleOf, type Trace } from "./run/trace.ts";
 import { type Coverage, describeCoverage, type Program, search, shrink } from "./search/search.ts";
 
@@ -167,7 +168,7 @@ function identityOf(failure: Failure): string {
     return failure.kind === "invariant" ? failure.message : failure.kind;
   }
   const stack = isError(failure.error) ? (failure.error.stack ?? "") : "";
-  return stack.split("\n").find((line) => /^\s+at /.test(line) && !/node_modules|node:|jsr\.io/.test(line)) ?? "error";
+  return findApplicationLine(stack) ?? "error";
 }
 
 function failureError(trace: Trace, run: number): KvorumError {

@@ -42,6 +42,11 @@ export function findFork(first: Step, second: Step): Fork | undefined {
   return undefined;
 }
 
+/** The innermost line of a stack that is not in a library or the runtime. Unlike a call site, it includes the column. */
+export function findApplicationLine(stack: string): string | undefined {
+  return stack.split("\n").find((line) => isApplicationSite(callSiteOfStack(line).frames));
+}
+
 function applicationFramesOf({ task: { action } }: Step): readonly Frame[] {
   const lines = action.kind === "call" ? (action.stack?.().split("\n") ?? []) : [];
   return lines.flatMap((line) => {
