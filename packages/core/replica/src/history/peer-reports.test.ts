@@ -77,6 +77,19 @@ test.for([
   expect(reports.admits(PEER, report, HEARTBEAT)).toBe(!expected.some((kind) => kind === "forked"));
 });
 
+// Only the end of another voter's log is known here, so its entries cannot be compared.
+test.for([
+  ["is longer, but ends in an earlier term", 12, 1, ["ahead"]],
+  ["is shorter", 8, 2, ["ahead"]],
+  ["ends at the commit", 9, 2, []],
+  ["ends in a later term", 12, 3, []],
+] as const)("PeerReports: a commit, and another voter whose log %s", ([, index, term, expected]) => {
+  const { reports } = createReports();
+  reports.answered(PEER, reportOf(9));
+  const end = { lastIndex: createLogIndex(index), lastTerm: createTerm(term) };
+  expect(reports.conflictsOf(parseDatacenterId("candidate"), end).map(({ kind }) => kind)).toEqual(expected);
+});
+
 test("PeerReports: a caller counts only once it has answered at the peer's address", () => {
   const { reports, conflicts } = createReports();
   reports.admits(PEER, reportOf(11), HEARTBEAT);
