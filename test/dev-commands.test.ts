@@ -58,7 +58,9 @@ const FILES: Readonly<Record<string, object | string>> = {
   "app/src/main.js": PROBE,
   "app/unrelated/deno.json": {},
   "npm/package.json": {
-    ...{ name: "shop", version: "1.2.3", config: { port: 80, db: { name: "it's" } } },
+    name: "shop",
+    version: "1.2.3",
+    config: { port: 80, db: { name: "it's" } },
     scripts: { prestart: `${RUN} pre`, start: RUN, poststart: "deno run -A main.js post" },
   },
   "mono/deno.json": {

@@ -174,7 +174,10 @@ test("recorded races: a run fails if no request replays to its recorded status",
   await record(project, ["--", ...COMMANDS.deno], { hit: {} });
   writeFileSync(join(project.directory, "main.mjs"), application("{}"));
   expect(await search(project)).toMatchObject({
-    ...{ exitCode: 1, ok: false, pairs: 0, findings: [] },
+    exitCode: 1,
+    ok: false,
+    pairs: 0,
+    findings: [],
     notChecked: [{ names: ["POST /hit"], reason: "its status was 200 in the recording, and 500 in the replay" }],
   });
 });

@@ -70,8 +70,11 @@ export async function record(
   });
   const store = new Store(new Log(), startedAtMs);
   const submitter: KvParts["submitter"] = {
-    ...{ clientId: parseClientId("0".repeat(32)), connectedDatacenter: LEADER, wallNowMs: Date.now },
-    ...{ pause: () => new Promise<void>(() => {}), close: () => {} },
+    clientId: parseClientId("0".repeat(32)),
+    connectedDatacenter: LEADER,
+    wallNowMs: Date.now,
+    pause: () => new Promise<void>(() => {}),
+    close: () => {},
     submit: async (operation) => {
       if (operation.kind === "queue") {
         return await new Promise(() => {}); // messages are delivered only in the replay
@@ -112,7 +115,10 @@ export async function replay(
     const servers = [{ send: (http: SavedHttp) => respond(routes, http) }];
     await withRunner((execute) => {
       const replayer = new RequestReplayer({
-        ...{ execute, recording, resumable, onRun: () => {} },
+        execute,
+        recording,
+        resumable,
+        onRun: () => {},
         host: {
           targetsOf: () => servers,
           send: (server, http, sender, caller) => context.run(caller, () => server.send(http, sender)),
@@ -120,7 +126,13 @@ export async function replay(
         takeRefusals: () => ({ ofActors: [], other: undefined }),
       });
       return searchRecording({
-        ...{ ...request, recording, replayer, resumable, program: PROGRAM, cronJobs: () => [], onPairs: () => {} },
+        ...request,
+        recording,
+        replayer,
+        resumable,
+        program: PROGRAM,
+        cronJobs: () => [],
+        onPairs: () => {},
         tell: (message) => {
           messages.push(JSON.parse(JSON.stringify(message)));
           if (isPairsOnly && message.kind === "result") {

@@ -19,8 +19,11 @@ const INPUT = {
   name: "users",
   duration: "4s",
   workloads: Object.entries(RATES).map(([clientRegion, ratePerSecond]) => ({
-    ...{ clientRegion, ratePerSecond, arrivals: "fixed" },
-    ...{ mix: { write: 20, eventualRead: 80 }, keys: { count: 10 } },
+    clientRegion,
+    ratePerSecond,
+    arrivals: "fixed",
+    mix: { write: 20, eventualRead: 80 },
+    keys: { count: 10 },
   })),
 };
 const topology = findPreset("deploy") ?? expect.unreachable();

@@ -68,7 +68,10 @@ export function drawTwins(seed: number): Twins {
   const links =
     fault === "thin link" ? [{ a: EU, b: remote, bandwidthBytesPerSecond: random.integer(8, 30) * 1e3 }] : [];
   return {
-    ...{ seed, fault, streams, scriptForm: pick(random, SCRIPT_FORMS) },
+    seed,
+    fault,
+    streams,
+    scriptForm: pick(random, SCRIPT_FORMS),
     topology: { name: "two", primaryRegion: EU, regions, links },
     settings: {
       name: "twins",

@@ -110,9 +110,8 @@ export class KvListIterator<T> implements AsyncIterableIterator<KvEntry<T>> {
 }
 
 /**
- * List cursors in Deno's format: the last key's bytes without the selector's common prefix, in padded base64url. A
- * cursor is valid only for the selector and direction that produced it.
- * The cursor that resumes after `key`, which lies in `range`.
+ * The cursor that resumes after `key`, which lies in `range`. It has Deno's format: the key's bytes without the selector's common
+ * prefix, in padded base64url. It is valid only for the selector and direction that produced it.
  */
 function encodeCursor(range: ListRange, key: Uint8Array): string {
   const text = Buffer.from(key.subarray(range.commonPrefix.length)).toString("base64url");
@@ -137,8 +136,8 @@ function rangeAfterCursor(range: ListRange, cursor: string, reverse: boolean): L
  */
 function rangeAfterKey(range: ListRange, key: Uint8Array, reverse: boolean): ListRange {
   const next = reverse ? key : successorOf(key);
-  const isMore = reverse ? compareBytes(next, range.end) > 0 : compareBytes(next, range.start) < 0;
-  if (isMore) {
+  const isOutOfBounds = reverse ? compareBytes(next, range.end) > 0 : compareBytes(next, range.start) < 0;
+  if (isOutOfBounds) {
     throw new TypeError("cursor out of bounds");
   }
   return reverse ? { ...range, end: next } : { ...range, start: next };

@@ -9,7 +9,10 @@ const NONE = { count: 0, min: 0, p50: 0, p90: 0, p99: 0, p999: 0, max: 0 };
 const NO_READS = { ...VIRGINIA.staleReads, reads: 0, stale: 0 };
 const CALM: Report = {
   ...SAMPLE_REPORT,
-  ...{ faults: [], outages: [], failovers: [], phases: SAMPLE_REPORT.phases.slice(0, 2) },
+  faults: [],
+  outages: [],
+  failovers: [],
+  phases: SAMPLE_REPORT.phases.slice(0, 2),
   series: { ...SAMPLE_REPORT.series, clients: [] },
   durability: { ...SAMPLE_REPORT.durability, lost: 0, lostUncertified: 0 },
 };

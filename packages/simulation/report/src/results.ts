@@ -103,12 +103,17 @@ function resultsOf(report: Measured): readonly Result[] {
     ]),
     ...backlogResults(report),
     ...(report.timesAbove ?? []).map((row) => ({
-      ...{ name: "timeAboveMs", region: row.region, phase: row.phase ?? "", subject: timeAboveSubject(row) },
+      name: "timeAboveMs",
+      region: row.region,
+      phase: row.phase ?? "",
+      subject: timeAboveSubject(row),
       ...rangeOf(row, "timeMs", row.timeMs),
     })),
     ...workloads.flatMap((row) =>
       Object.entries(row.counts).map(([count, value]) => ({
-        ...{ name: "workload", ...WHOLE_RUN, subject: `${row.name} ${count}` },
+        name: "workload",
+        ...WHOLE_RUN,
+        subject: `${row.name} ${count}`,
         ...rangeOf(row, `counts.${count}`, value),
       })),
     ),
@@ -137,7 +142,10 @@ function percentilesOf(distribution: Distribution): readonly (readonly [Percenti
 
 function regionResults(row: RegionMetrics, phase: string): readonly Result[] {
   const resultOf = (name: string, value: number, path = name): Result => ({
-    ...{ name, region: row.region, phase, subject: "" },
+    name,
+    region: row.region,
+    phase,
+    subject: "",
     ...rangeOf(row, path, value),
   });
   const distributions = REGION_METRICS.flatMap(({ name }) => {

@@ -3,9 +3,10 @@ import { once } from "node:events";
 import { expect, test } from "vitest";
 import { currentOwner, hasEnded } from "./owner.ts";
 
-/** This process's own label with some of host, boot, pid and start replaced. */
-function ownerWith(fields: Readonly<Record<number, string>>): string {
-  return Object.assign(currentOwner().split("/"), fields).join("/");
+/** This process's own label with some fields replaced. */
+function ownerWith(fields: Partial<Record<"host" | "boot" | "pid" | "start", string>>): string {
+  const [host, boot, pid, start] = currentOwner().split("/");
+  return Object.values({ host, boot, pid, start, ...fields }).join("/");
 }
 
 async function pidOfEnded(): Promise<number> {
@@ -19,17 +20,17 @@ test("owner: this process has not ended", () => {
 });
 
 test("owner: a process that is gone has ended", async () => {
-  expect(hasEnded(ownerWith({ 2: String(await pidOfEnded()) }))).toBe(true);
+  expect(hasEnded(ownerWith({ pid: String(await pidOfEnded()) }))).toBe(true);
 });
 
 test("owner: a reused pid, or one from before a reboot, is another process", () => {
-  expect(hasEnded(ownerWith({ 1: "another-boot" }))).toBe(true);
-  expect(hasEnded(ownerWith({ 3: "another-start" }))).toBe(true);
+  expect(hasEnded(ownerWith({ boot: "another-boot" }))).toBe(true);
+  expect(hasEnded(ownerWith({ start: "another-start" }))).toBe(true);
 });
 
 test("owner: an owner that cannot be checked is not considered ended", () => {
-  expect(hasEnded(ownerWith({ 0: "another-host", 1: "another-boot" }))).toBe(false);
-  for (const text of ["", "a/b", "a/b/c/d/e", ownerWith({ 2: "0" }), ownerWith({ 2: "many" })]) {
+  expect(hasEnded(ownerWith({ host: "another-host", boot: "another-boot" }))).toBe(false);
+  for (const text of ["", "a/b", "a/b/c/d/e", ownerWith({ pid: "0" }), ownerWith({ pid: "many" })]) {
     expect(hasEnded(text)).toBe(false);
   }
 });

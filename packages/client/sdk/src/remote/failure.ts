@@ -21,8 +21,13 @@ export function diagnose(
   if ((code === "deadline_exceeded" || code === "outcome_unknown") && waitedMs < ATTEMPT_MS_MIN) {
     return "inconclusive";
   }
+  // A diverged replica is at fault on any route, and a local read involves no other node.
+  if (code === "replica_diverged" || route === "local") {
+    return "node";
+  }
+  // The node could have served a recent read itself, so its refusal counts against it. Any other error may come from the leader.
   const isRefusal = code === "shutting_down" || code === "unreachable";
-  return code === "replica_diverged" || route === "local" || (route === "recent" && isRefusal) ? "node" : "leader_path";
+  return route === "recent" && isRefusal ? "node" : "leader_path";
 }
 
 export function leavesOutcomeUnknown(code: ErrorCode): boolean {

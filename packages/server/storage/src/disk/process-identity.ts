@@ -10,7 +10,7 @@ export interface ProcessIdentity {
   readonly startTicks: string | null;
   /** Null: unknown. */
   readonly bootId: string | null;
-  /** Absent in the marks of 5b771b4 and earlier. */
+  /** Absent in the lock files of release 0.1.0 and earlier. */
   readonly hasKernelLock?: true;
 }
 
@@ -18,7 +18,7 @@ export function ownProcessIdentity(): ProcessIdentity {
   return { pid: process.pid, startTicks: findProcessInfo(process.pid)?.startTicks ?? null, bootId: readBootId() };
 }
 
-/** Whether the marked process may still be running. Processes in other containers are not visible. */
+/** Whether the process may still be running. Processes in other containers are not visible. */
 export function isRunning({ pid, startTicks, bootId }: ProcessIdentity): boolean {
   // Without /proc, earlier releases recorded no boot.
   const mayBeThisBoot = bootId === null ? readKernelBootId() === null : isThisBoot(bootId);

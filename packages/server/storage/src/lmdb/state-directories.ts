@@ -32,7 +32,7 @@ interface StatePointer {
   /** The name of the checkpoint directory; null until the first checkpoint. The state's own while that is frozen. */
   readonly checkpoint: string | null;
   readonly bootId: string | null;
-  /** Absent in the files of 5b771b4 and earlier. */
+  /** Absent in the files of release 0.1.0 and earlier. */
   readonly volumeId?: string | undefined;
 }
 

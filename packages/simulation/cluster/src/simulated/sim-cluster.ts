@@ -157,7 +157,11 @@ export class SimCluster implements Cluster {
         clock: new DatacenterClock(time.clock, options.clocks?.[datacenter]),
         observer: options.observerOf?.(datacenter) ?? this.#metricsOf(datacenter).observer,
         createDisk: (failsFlush) => createDisk({ ...disk, random: random.stream("disk"), failsFlush }),
-        ...{ time, network, machine, random, listener },
+        time,
+        network,
+        machine,
+        random,
+        listener,
       });
     });
     this.datacenters = datacenters;

@@ -158,7 +158,8 @@ async function runJob(
     return {
       inconclusiveReason: inconclusiveReason ?? job.inconclusiveReason,
       found: found.filter(({ anomaly }) => !withdrawn.includes(anomaly)),
-      ...{ writes: [...writes.values()], runs: Math.max(job.runs, runs) },
+      writes: [...writes.values()],
+      runs: Math.max(job.runs, runs),
       durationMs: isCutShort ? remainingMs - budget.remainingMs : 0,
       end: { kind: isExhaustive ? "exhaustive" : isCutShort ? "out-of-time" : "finished" },
     };

@@ -168,7 +168,9 @@ export function mergeRaceReports(reports: readonly RaceReport[], accept: readonl
   return {
     ok: isPassing(findings, sum("pairs"), notChecked),
     findings,
-    ...{ pairs: sum("pairs"), exhaustivePairs: sum("exhaustivePairs"), runs: sum("runs") },
+    pairs: sum("pairs"),
+    exhaustivePairs: sum("exhaustivePairs"),
+    runs: sum("runs"),
     outOfTimePairs: sum("outOfTimePairs"),
     notChecked,
     writeLines: mergeWriteLines(reports.flatMap(({ writeLines = [] }) => writeLines)),

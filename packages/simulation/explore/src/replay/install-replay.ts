@@ -81,7 +81,10 @@ class Replay {
     const checkpoint = this.#config.checkpoints[program];
     const resumable = new ResumableSearch(checkpoint);
     const replayer = new RequestReplayer({
-      ...{ host, execute, recording, resumable },
+      host,
+      execute,
+      recording,
+      resumable,
       takeRefusals: () => ({ ofActors: this.#refusedOfActors.splice(0), other: this.#refusedOther }),
       onRun: (names) => this.#tell({ kind: "progress", progress: { names, ...progress } }),
     });
@@ -103,7 +106,10 @@ class Replay {
     catchUnhandled("uncaughtException");
     await searchRecording({
       ...this.#config.search,
-      ...{ recording, program, replayer, resumable },
+      recording,
+      program,
+      replayer,
+      resumable,
       cronJobs: () => host.cronJobs.names,
       onPairs: (pairsDone, pairs) => Object.assign(progress, { pairsDone, pairs }),
       tell: (message) => {

@@ -1,5 +1,6 @@
-// Tells a read whose values a response shows from a read that decides what the response is. A refusal may have status 200, as in
-// GraphQL, so the status does not tell them apart. Every word by which two responses differ must be one by which the values differ.
+// Checks whether a stale read only put older values into a response, or changed a decision, such as whether to refuse the request.
+// The status cannot show this: a refusal may have status 200, as in GraphQL. So every word that differs between the two responses
+// must also differ between the values that were read.
 import { isSingleKeyRange } from "@kvorum/keyspace";
 import type { KvEntry } from "@kvorum/kv";
 import { without } from "../races/check-pair.ts";

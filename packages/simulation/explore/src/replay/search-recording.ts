@@ -92,7 +92,11 @@ async function searchPairs(search: RecordingSearch, timeMs: number): Promise<Sea
   const report = await checkPairs(
     pairs.sort((a, b) => Math.max(a.cost, QUICK_PAIR_MS_MAX) - Math.max(b.cost, QUICK_PAIR_MS_MAX)),
     {
-      ...{ accept, runs, seed, budget: resumable.budget, once: resumable.once },
+      accept,
+      runs,
+      seed,
+      budget: resumable.budget,
+      once: resumable.once,
       onPairDone: () => onPairs(++pairsDone, pairs.length),
       reasonOf: (error) => replayer.reasonOf(error),
     },

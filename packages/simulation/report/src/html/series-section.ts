@@ -23,11 +23,11 @@ import type { FaultRow } from "../trace-schema.ts";
 import { coloredRegions } from "./colored-regions.ts";
 import { moment } from "./metric.ts";
 
-const LATENCIES = [
-  { heading: "Writes", p50: "writeMsP50", p99: "writeMsP99" },
-  { heading: "Strong reads", p50: "strongReadMsP50", p99: "strongReadMsP99" },
-  { heading: "Eventual reads", p50: "eventualReadMsP50", p99: "eventualReadMsP99" },
-] as const;
+const LATENCIES = {
+  writes: { heading: "Writes", p50: "writeMsP50", p99: "writeMsP99" },
+  "strong reads": { heading: "Strong reads", p50: "strongReadMsP50", p99: "strongReadMsP99" },
+  "eventual reads": { heading: "Eventual reads", p50: "eventualReadMsP50", p99: "eventualReadMsP99" },
+} as const;
 
 /** A slightly late sample is not a gap. */
 const EXPOSURE_GAP_SAMPLES = 3;
@@ -78,10 +78,12 @@ export function episodeLabel(rank: number): string {
 function chartsOf(report: Report): readonly Chart[] {
   const [worst] = episodesOf(report);
   const leading = [
-    ...(worst?.outages.length || worst?.overloads.some(({ resource }) => resource !== undefined) ? ["Writes"] : []),
+    ...(worst?.outages.length || worst?.overloads.some(({ resource }) => resource !== undefined)
+      ? [LATENCIES.writes.heading]
+      : []),
     ...(worst?.backlogs.length ? [LAG] : []),
     ...(worst?.failures.length ? ["Failures"] : []),
-    ...(worst?.slowdowns ?? []).map(({ operations }) => `${operations.charAt(0).toUpperCase()}${operations.slice(1)}`),
+    ...(worst?.slowdowns ?? []).map(({ operations }) => LATENCIES[operations].heading),
     ...(worst?.recoveries.length && worst.backlogs.length + worst.outages.length === 0 ? ["Replicas behind"] : []),
     LAG,
   ];
@@ -153,7 +155,7 @@ function clientCharts(report: Report): readonly Chart[] {
   const { bucketMs } = report.series;
   const hasFailures = report.series.clients.some(({ points }) => points.some(({ failed }) => failed > 0));
   const perSecond = (count: number): number => (count * 1_000) / bucketMs;
-  const latencies = LATENCIES.map(({ heading, p50, p99 }) => ({
+  const latencies = Object.values(LATENCIES).map(({ heading, p50, p99 }) => ({
     heading,
     note: `p50 and, dotted, p99 of every ${formatMs(bucketMs)}.${hasFailures ? ` A failure counts as ${formatExactMs(TIMEOUT_MS_DEFAULT)}.` : ""}`,
     unit: "ms",

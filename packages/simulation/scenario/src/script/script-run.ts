@@ -66,14 +66,18 @@ export class ScriptRun {
   readonly #options: ScriptRunOptions;
   readonly #host: ScriptHost;
   readonly #calls: CallRecorder;
-  /** Aborted when the play has failed, or the run stops early. */
+  // The play, the load and the teardown end at different times, so each has a signal. A run that stops early aborts all of them.
+  /** The play has failed: its clients close, and the workloads continue. */
   readonly #playStopped: LinkedAbortController;
+  /** The play has failed or the load has ended: the play's timers stop. */
   readonly #playEnded: LinkedAbortController;
+  /** Functions, cron jobs and the application's timers stop. */
   readonly #loadEnded: LinkedAbortController;
+  readonly #teardownEnded: LinkedAbortController;
+  /** Only close() aborts it, which detaches the handles of Deno.openKv(). */
   readonly #closed = new AbortController();
   readonly #playTask: Task;
   readonly #hooks: Readonly<Record<"setup" | "teardown", HookRun>>;
-  readonly #teardownEnded: LinkedAbortController;
   readonly #pending = {
     play: new PendingOperations(() => this.#isInTeardown()),
     functions: new PendingOperations(() => this.#isInTeardown()),
@@ -276,7 +280,15 @@ export class ScriptRun {
     const copy = this.#copies.get(cluster.topology.primaryRegion);
     const stage = createStage({
       app: copy?.exports,
-      ...{ cluster, seed, signal, endAtMs, recorder, timeline, host, task, notes: this.notes },
+      cluster,
+      seed,
+      signal,
+      endAtMs,
+      recorder,
+      timeline,
+      host,
+      task,
+      notes: this.notes,
       openClient: (region, bookmark) => this.#openForPlay({ name: PLAY_CLIENT, region, bookmark }, { isProbe: false }),
       openProbeClient: (region) => this.#openForPlay({ name: PLAY_CLIENT, region }, { isProbe: true }),
     });

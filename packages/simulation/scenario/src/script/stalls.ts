@@ -71,6 +71,10 @@ function stallsAmong(samples: readonly Sample[]): readonly Sample[] {
   return samples.filter((it) => durationOf(it) >= Math.max(STALL.factorMin * usualMs, usualMs + STALL.addedMsMin));
 }
 
+function isAtOrBeforeMidpoint(atMs: number, { fromMs, toMs }: Sample): boolean {
+  return atMs - fromMs <= toMs - atMs;
+}
+
 /** @param stalls ascending by their end */
 function omissionsOf(
   { region, kind, samples }: Series,
@@ -82,9 +86,7 @@ function omissionsOf(
   const gaps = starts.map((fromMs, i) => {
     const toMs = starts[i + 1] ?? Infinity;
     // The series started nothing during most of such a stall, and continued only after its end.
-    const awaited = stalls
-      .slice(endedBy(fromMs), endedBy(toMs))
-      .filter((stall) => fromMs - stall.fromMs <= stall.toMs - fromMs);
+    const awaited = stalls.slice(endedBy(fromMs), endedBy(toMs)).filter((stall) => isAtOrBeforeMidpoint(fromMs, stall));
     return { fromMs, toMs, awaited };
   });
   const usual = gaps.filter(({ awaited, toMs }) => awaited.length === 0 && toMs < Infinity);

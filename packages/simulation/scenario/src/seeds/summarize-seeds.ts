@@ -147,14 +147,12 @@ function seedRangeOf(results: readonly (Result & { readonly seed: number })[]): 
   } as const;
   return [
     {
-      ...{
-        region: most.region,
-        figure: most.name,
-        min: min.value,
-        median: median.value,
-        max: max.value,
-        maxSeed: most.seed,
-      },
+      region: most.region,
+      figure: most.name,
+      min: min.value,
+      median: median.value,
+      max: max.value,
+      maxSeed: most.seed,
       ...(results.some(({ low, high }) => low < high) && { uncertainty }),
     },
   ];

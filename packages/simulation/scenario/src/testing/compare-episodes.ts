@@ -6,6 +6,8 @@ import { CAUGHT_UP_MARGIN_MS, FELL_BEHIND_MS } from "../limits.ts";
 
 /** No normal lag in the tested topologies is higher, in ms. */
 const NORMAL_LAG_MS_MAX = 350;
+/** An episode and the series measure a peak at different events, so the two may differ by this share of it. */
+const PEAK_TOLERANCE_FRACTION = 0.02;
 
 /** One line per disagreement. */
 export function compareEpisodes(report: Report): readonly string[] {
@@ -75,9 +77,10 @@ function backlogDisagreements(
     Math.max(...agesMs.slice(-2)),
   ];
   const what = `${region} from ${fromMs} to ${toMs}`;
+  // The series ends with the load, and a backlog that has not ended continues to grow.
+  const peakErrorMs = toMs === null ? peakMs - peakLagMs : Math.abs(peakMs - peakLagMs);
   return [
-    // The series ends with the load, and a backlog that has not ended continues to grow.
-    ...((toMs === null ? peakMs - peakLagMs : Math.abs(peakMs - peakLagMs)) > 0.02 * peakMs + FELL_BEHIND_MS
+    ...(peakErrorMs > PEAK_TOLERANCE_FRACTION * peakMs + FELL_BEHIND_MS
       ? [`${what}: peak ${peakLagMs}, in the series ${peakMs}`]
       : []),
     ...(firstMs < risenMs ? [`${what}: begins before the series rises`] : []),

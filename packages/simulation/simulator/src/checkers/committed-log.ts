@@ -1,7 +1,7 @@
 // The simulator's record of every entry that any replica has applied. A replica that applies a different entry at the
 // same index and epoch violates log matching, or has lost a committed entry (Raft §5.3, §5.4.3).
-import { createLogIndex, type DatacenterId, dataViewOf, type Epoch } from "@kvorum/base";
-import type { Entry } from "@kvorum/raft";
+import { createLogIndex, type DatacenterId, type Epoch } from "@kvorum/base";
+import { checksumOf, type Entry } from "@kvorum/raft";
 import type { Lineage, LogStore } from "@kvorum/replica";
 import type { OnViolation } from "../trace/violation.ts";
 
@@ -89,9 +89,4 @@ export class CommittedLog {
       });
     }
   }
-}
-
-/** The frame's own checksum covers all of the entry. */
-function checksumOf({ frame }: Entry): number {
-  return dataViewOf(frame).getUint32(0);
 }

@@ -110,9 +110,12 @@ export class ClientPool {
     const { cluster } = this.#world;
     const { id, starts, startedAtMs } = cluster.datacenter(outcome.provenance.datacenter);
     const served = cluster.servedAt(outcome);
+    // A restarted voter may serve an older state than before, so only reads of one incarnation are compared. Either process may have
+    // served a read that spans the restart. The current time gives that read a number which no count of starts reaches.
+    const spansRestart = nsFromMs(startedAtMs) > invokedAtNs;
+    const unknownIncarnation = nsFromMs(cluster.clock.nowMs());
     return {
-      // A restarted voter may serve an older state than before. A read that spans the restart is compared with no other.
-      incarnation: nsFromMs(startedAtMs) > invokedAtNs ? nsFromMs(cluster.clock.nowMs()) : starts,
+      incarnation: spansRestart ? unknownIncarnation : starts,
       // A forwarded read was served earlier than the response left.
       ...(served?.datacenter === id ? { servedAtNs: nsFromMs(served.atMs) } : {}),
     };

@@ -10,17 +10,22 @@ async function entriesOf(origin: Omit<Origin, "id" | "name">, calls: readonly [n
   const collector = new RequestCollector({ region: "us", profiler, leader });
   for (const [callId, [startedAtMs, line]] of calls.entries()) {
     const event: CallEvent = {
-      ...{
-        kind: "write",
-        checkedKeys: [],
-        followsAtOnce: true,
-        method: "set",
-        callId,
-        origin: { id: 1, name: "GET /", ...origin },
-        frames: [line],
-      },
-      ...{ startedAtMs, durationMs: 10, database: "", keys: [], outcome: "ok", toPrimary: true },
-      ...{ entries: 1, valueBytes: 1, versionstamp: null },
+      kind: "write",
+      checkedKeys: [],
+      followsAtOnce: true,
+      method: "set",
+      callId,
+      origin: { id: 1, name: "GET /", ...origin },
+      frames: [line],
+      startedAtMs,
+      durationMs: 10,
+      database: "",
+      keys: [],
+      outcome: "ok",
+      toPrimary: true,
+      entries: 1,
+      valueBytes: 1,
+      versionstamp: null,
     };
     collector.addCall(event);
   }

@@ -144,8 +144,13 @@ export class RequestCollector {
 
   #groupOf(origin: Origin, startedAtMs: number): Group {
     const group = this.#groups.get(origin.id) ?? {
-      ...{ origin, listed: [], roundTrips: new RoundTripCounter(), lines: new Set<string | undefined>(), omitted: 0 },
-      ...{ startedAtMs: origin.startedAtMs ?? startedAtMs, endedAtMs: startedAtMs },
+      origin,
+      listed: [],
+      roundTrips: new RoundTripCounter(),
+      lines: new Set<string | undefined>(),
+      omitted: 0,
+      startedAtMs: origin.startedAtMs ?? startedAtMs,
+      endedAtMs: startedAtMs,
       lateCalls: [],
       before: this.#parts.recorder?.position ?? "",
     };
@@ -175,7 +180,10 @@ export class RequestCollector {
     clearTimeout(timer);
     this.#groups.delete(origin.id);
     const event = {
-      ...{ trigger: origin.trigger, name: origin.name, startedAtMs, roundTrips: roundTrips.count },
+      trigger: origin.trigger,
+      name: origin.name,
+      startedAtMs,
+      roundTrips: roundTrips.count,
       ...(end ?? { status: null, failed: false, durationMs: endedAtMs - startedAtMs }),
     };
     const { region, profiler, leader, recorder } = this.#parts;

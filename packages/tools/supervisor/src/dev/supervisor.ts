@@ -73,7 +73,11 @@ export class Supervisor implements AsyncDisposable {
     for (const [i, region] of regions.entries()) {
       const port = ports[i] ?? 0;
       const nodeOptions = await writePreload<DevHookConfig>(bundle, {
-        ...{ ...cluster, region, supervisorPort, port, overridesPort },
+        ...cluster,
+        region,
+        supervisorPort,
+        port,
+        overridesPort,
         token: server.createToken(region),
         copyPorts: ports,
         hasSeparateFrontend: invocation.hasSeparateFrontend,

@@ -134,7 +134,10 @@ class Replay {
       token: server.createToken(COPY_NAME),
       preloadPath: join(this.#directory, `${COPY_NAME}${PRELOAD_SUFFIX}`),
       // As a second copy: the application may be running as well.
-      ...{ port, overridesPort: true, copyPorts: [0, port], runsCron: false },
+      port,
+      overridesPort: true,
+      copyPorts: [0, port],
+      runsCron: false,
       hasSeparateFrontend: invocation.hasSeparateFrontend,
       portTablePath: this.#portTablePath,
       search: request,
