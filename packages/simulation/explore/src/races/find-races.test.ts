@@ -95,6 +95,23 @@ test("findRaces: an overwritten value that no run can repeat is a race if a word
   expect(await reportWith("")).toMatch(/^Not checked: count \+ count: \["a"\].*\n\nIncomplete/);
 });
 
+test("findRaces: parallel updates within one action are a race, and not an effect of memory", async () => {
+  const write = async (kv: Kv) => void (await Promise.all([kv.set(["a"], 1), kv.set(["a"], 2)]));
+  expect(await findRaces({ actions: { write } })).toMatchObject({ ok: false, notChecked: [] });
+});
+
+test("findRaces: an overwritten timestamp that cannot be pinned is not checked, and is no race", async () => {
+  const touch = async (kv: Kv): Promise<void> => {
+    await kv.get(["seenAt"]);
+    await kv.set(["seenAt"], Date.now());
+    // Pinned values are equal, so a pinned run makes other calls and cannot stand for this one.
+    if (new Set([Math.random(), Math.random()]).size === 1) {
+      await kv.get(["collision"]);
+    }
+  };
+  expect(await findRaces({ actions: { touch } })).toMatchObject({ findings: [], notChecked: { length: 1 } });
+});
+
 test("findRaces: says what it could not examine", async () => {
   const broken = (): never => {
     throw new Error("typo");

@@ -16,11 +16,11 @@ test.for([
     host: { serve: (work: () => unknown) => work() },
   } as unknown as CallRecorderOptions);
   const owner = { ended: new AbortController().signal, fail: () => {}, calls };
+  const outcome = failedOutcome(code, "the commit failed");
   const observer = calls.recording(
     { region: parseRegion("us-east-1"), clientId: () => parseClientId("0".repeat(32)), needsPlaces: false, owner },
-    { needsFrames: false, roundTrip: (_operation, _call, send) => send() },
+    { needsFrames: false, roundTrip: async () => outcome },
   );
-  const outcome = failedOutcome(code, "the commit failed");
   const call = { method: "set", frames: () => [] } as unknown as KvCall;
   expect(await observer.roundTrip({ kind: "commit" } as Operation, call, async () => outcome)).toBe(outcome);
   expect(recorded).toMatchObject(expected);
