@@ -213,7 +213,7 @@ const separateTracing: Rolldown.Plugin = {
 
 /**
  * The process of a datacenter as one script with its libraries, which its launcher compiles with a code cache. It also has
- * a copy of the gRPC libraries, whose many files would slow its start.
+ * a copy of the installed libraries, whose many files would slow its start.
  */
 const nodeProcess = defineConfig({
   name: "node-process",
@@ -222,8 +222,8 @@ const nodeProcess = defineConfig({
   platform: "node",
   format: "cjs",
   target: "node20",
-  inputOptions: { transform: NODE20_TRANSFORM, checks: { bundlerTimings: false } },
-  deps: { alwaysBundle: [/^(?:@grpc\/|grpc-|protobufjs)/], onlyBundle: false },
+  inputOptions: { transform: NODE20_TRANSFORM, checks: { bundlerTimings: false, eval: false } },
+  deps: { alwaysBundle: [/^(?:@grpc\/|grpc-|protobufjs|hdr-histogram-js|pino)/], onlyBundle: false },
   dts: false,
   outputOptions: { ...ONE_FILE, dynamicImportInCjs: false, strict: true },
   plugins: [
@@ -252,7 +252,6 @@ const simulationCommands = defineConfig({
     resolve: PREFER_ES_MODULES,
     checks: { bundlerTimings: false, eval: false },
   },
-  deps: { alwaysBundle: [/^(?:@grpc\/|grpc-|protobufjs|hdr-histogram-js)/], onlyBundle: false },
   plugins: [
     filesNamedByPlace({ emitsPrograms: false }),
     installedLibraryFiles,

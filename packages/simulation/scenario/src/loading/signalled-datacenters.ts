@@ -16,7 +16,7 @@ export function signalledDatacenters(timeline: readonly TimelineStep[], topology
     if (step.kind === "random") {
       return step.kinds
         .filter(sendsSignals)
-        .flatMap((kind) => (kind === "rolling-restart" ? all : (step.targets?.[kind] ?? all)));
+        .flatMap<string>((kind) => (kind === "rolling-restart" ? all : (step.targets?.[kind] ?? all)));
     }
     if (!sendsSignals(step.fault.kind)) {
       return [];

@@ -2,6 +2,7 @@
 
 import { versions } from "node:process";
 import { formatCount } from "@kvorum/base";
+import type { Cluster } from "@kvorum/cluster";
 import { DurationHistogram } from "@kvorum/measurements";
 import type { NodeMeasurements } from "@kvorum/protocol";
 import {
@@ -48,7 +49,7 @@ import { warningsOf } from "./warnings.ts";
 /** What the report takes from the run's options. */
 export interface ReportSubject {
   readonly scenario: Scenario;
-  readonly cluster: { readonly topology: Topology };
+  readonly cluster: Pick<Cluster, "topology" | "sharedProcesses">;
   readonly command: string;
   readonly version: string;
   /** Null unless the run was sampled. */

@@ -133,7 +133,9 @@ export class ConsistencyCheck {
     };
     const known =
       hasAdversary && level !== "strong" ? undefined : monitor.findIncarnation(provenance.datacenter, interval);
-    return { ...operation, provenance: { ...provenance, incarnation: known ?? -1 - id } };
+    // No other operation has this number, so the checker compares the operation with none of its replica.
+    const unknown = -1 - id;
+    return { ...operation, provenance: { ...provenance, incarnation: known ?? unknown } };
   }
 }
 

@@ -16,6 +16,11 @@ export async function warmUp(
 ): Promise<void> {
   const { clock } = cluster;
   const untilMs = clock.nowMs() + WARM_UP.durationMsMax;
+  // The datacenters of a process warm up the same code.
+  const groupSizes = statuses.map(
+    ({ datacenter }) => cluster.sharedProcesses?.find((group) => group.includes(datacenter))?.length ?? 1,
+  );
+  const rounds = WARM_UP.rounds / Math.min(...groupSizes);
   const mayWrite = await hasSpareBandwidth(cluster).catch(() => false);
   await Promise.allSettled(
     statuses.map(async ({ datacenter, region, role }) => {
@@ -27,7 +32,7 @@ export async function warmUp(
         timeoutMs: OPERATION_TIMEOUT_MS,
       });
       const isWriter = role === "leader" && mayWrite;
-      for (let round = 0; round < WARM_UP.rounds && clock.nowMs() < untilMs && !signal.aborted; round++) {
+      for (let round = 0; round < rounds && clock.nowMs() < untilMs && !signal.aborted; round++) {
         await Promise.all([
           client.get(KEY, { consistency: "eventual" }),
           ...(isWriter ? [client.set(KEY, new Uint8Array(WARM_UP.valueBytes)), client.get(KEY)] : []),

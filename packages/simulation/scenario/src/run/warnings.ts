@@ -21,7 +21,7 @@ const JOINED_AUDIT_WARNING =
   "and the session violations and the stale reads by key include reads from before the measured time.";
 
 const SHARING_ADVICE =
-  "If the load is light and no other program kept this machine busy, start the cluster with --processes 2, which needs less CPU time.";
+  "If the load is light and no other program kept this machine busy, start the cluster with --processes 1, which needs less CPU time.";
 
 export function warningsOf(
   scenario: Scenario,

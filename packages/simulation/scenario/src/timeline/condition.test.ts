@@ -2,8 +2,7 @@ import { mustExist, parseDatacenterId } from "@kvorum/base";
 import type { ClusterNodeStatus, PolledStatus } from "@kvorum/cluster";
 import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
-import type { Condition } from "../schema/timeline-schema.ts";
-import { createCondition } from "./condition.ts";
+import { type ConditionOptions, createCondition } from "./condition.ts";
 
 const topology = mustExist(findPreset("deploy"), "the preset");
 const voters = ["us-east4-a", "us-east4-b", "us-east4-c"].map(parseDatacenterId);
@@ -24,7 +23,10 @@ function seen({ atMs = 0, term = 1, committed = 0, applied = {} }: Seen): Polled
   return { atMs, leader, voters, statuses: new Map(statuses), primaryRegion: topology.primaryRegion };
 }
 
-function conditionOf(condition: Condition, before: PolledStatus | null = null): (polled: PolledStatus) => boolean {
+function conditionOf(
+  condition: ConditionOptions["condition"],
+  before: PolledStatus | null = null,
+): (polled: PolledStatus) => boolean {
   return createCondition({ condition, topology, before });
 }
 
