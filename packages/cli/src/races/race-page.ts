@@ -23,7 +23,9 @@ export function raceViewOf(report: RaceReport): RaceView {
       isRace: finding.kind === "race",
     })),
     reads: (report.reads ?? []).map((read) => ({
-      ...{ site: read.site, label: READ_LABELS[read.result], reason: read.reason },
+      site: read.site,
+      label: READ_LABELS[read.result],
+      reason: read.reason,
       isUnsafe: read.result === "keep-strong",
       details: detailsOfRead(read),
     })),

@@ -119,7 +119,15 @@ export class Profiler implements ProfileSource {
       const isRead = call.kind === "read";
       const isAnswered = outcome === "ok" || outcome === "check_failed";
       return {
-        ...{ callId, method, database, durationMs, outcome, toPrimary, entries, valueBytes, frames },
+        callId,
+        method,
+        database,
+        durationMs,
+        outcome,
+        toPrimary,
+        entries,
+        valueBytes,
+        frames,
         ...(call.hasReconnected && { hasReconnected: true }),
         key: key === null ? "" : patternText(key),
         keyPattern: key === null ? "" : patternText(pattern),

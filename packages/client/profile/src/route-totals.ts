@@ -32,7 +32,10 @@ export class RouteTotals {
     const durations = before?.durations ?? new DurationHistogram();
     durations.record(durationMs);
     this.#measured.set(region, {
-      ...{ kind, route, region, durations },
+      kind,
+      route,
+      region,
+      durations,
       requests: durations.count,
       calls: (before?.calls ?? 0) + calls.length + callsOmitted,
       staleReads: (before?.staleReads ?? 0) + calls.filter(({ stale }) => stale).length,

@@ -51,8 +51,19 @@ function Plots({ model, timeRange }: PlotsProps) {
     <>
       <div class="timeline-plots">
         <Annotations model={model} timeRange={timeRange} />
-        <CurvesChart title="Replication lag by region" isContinuous {...{ data: ages, timeRange, colorClassOf }} />
-        <CurvesChart title="Read and write latency" {...{ data: latencies, timeRange, colorClassOf }} />
+        <CurvesChart
+          title="Replication lag by region"
+          isContinuous
+          data={ages}
+          timeRange={timeRange}
+          colorClassOf={colorClassOf}
+        />
+        <CurvesChart
+          title="Read and write latency"
+          data={latencies}
+          timeRange={timeRange}
+          colorClassOf={colorClassOf}
+        />
         {samples.at(-1)?.hasWrites === true ? null : <NoWrites model={model} />}
       </div>
       <AsTable ages={ages} latencies={latencies} />
