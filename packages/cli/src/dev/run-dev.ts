@@ -84,21 +84,16 @@ export async function runDev(run: DevRun): Promise<number> {
   }
   const clusterHosts = addressesOf(named?.datacenters ?? []).map((address) => address.replace(/^.*=|:\d+$/g, ""));
   const invocation = planInvocation(command, directory, ["127.0.0.1", ...clusterHosts]);
-  const isExact = options.port !== undefined;
-  const overridesPort = isExact || regions.length > 1;
+  const overridesPort = options.port !== undefined || regions.length > 1;
   const first = options.port ?? invocation.servePort ?? FIRST_PORT_DEFAULT;
 
   await using opened = new AsyncDisposableStack();
-  const ports = await claimCopyPorts(regions.length, { first, isExact }, opened);
+  const ports = await claimCopyPorts(regions.length, { first, isExact: options.port !== undefined }, opened);
   const terminal = new Terminal(context, { json, regions, ports });
   const killers: (() => void)[] = [];
   interruption.setLastResort(() => killers.map((kill) => kill()));
   const record = named ?? (await startOwnCluster(run, opened, { topology, killers }));
-  if (record.site.kind === "processes" && record.directory.startsWith(directory + sep)) {
-    terminal.note(
-      `a file watcher sees every KV write in ${record.directory}: exclude it, or keep the cluster outside the project`,
-    );
-  }
+  warnOfFileWatchers(record, directory, terminal);
   const findRoundTripTimes = await roundTripTimesOf(record);
   const source = new SourceFiles(directory);
   const profiler = new Profiler({
@@ -111,12 +106,11 @@ export async function runDev(run: DevRun): Promise<number> {
   profiler.subscribe((request) => terminal.request(request));
   const databases = new Databases(directory, (text) => terminal.note(text));
   const session = { command, region: regions[0] ?? "", memoryPrefix: databases.memoryPrefix, startedAtMs: Date.now() };
-  const voter = record.datacenters.find(({ datacenter }) => datacenter === record.configuration?.voters[0]);
-  const primaryRegion = voter?.region ?? record.topology.primaryRegion;
-  const roundTripTimes = [...new Set([...selectRegions(topology, undefined), ...regions])].flatMap((region) => {
-    const times = findRoundTripTimes(region, primaryRegion);
-    return times === undefined ? [] : { region, ...times };
-  });
+  const roundTripTimes = timesToPrimary(
+    record,
+    [...selectRegions(topology, undefined), ...regions],
+    findRoundTripTimes,
+  );
   // The files of --out are redacted, which needs the requests even if they are not saved.
   const secrets = new Secrets({ requests: [], fetches: [] });
   const onRequest = out === undefined ? undefined : (request: SavedRequest) => secrets.learnRequest(request);
@@ -132,8 +126,18 @@ export async function runDev(run: DevRun): Promise<number> {
   const consoleUrl = hasConsole ? opened.use(await showCluster(context, record, null, application)).url : null;
   const supervisor = opened.use(
     new Supervisor({
-      ...{ directory, invocation, record, regions, ports, json, profiler, terminal, databases, recorder },
-      ...{ overridesPort, ownsCluster: named === undefined },
+      directory,
+      invocation,
+      record,
+      regions,
+      ports,
+      json,
+      profiler,
+      terminal,
+      databases,
+      recorder,
+      overridesPort,
+      ownsCluster: named === undefined,
     }),
   );
   killers.push(() => supervisor.kill());
@@ -148,6 +152,27 @@ export async function runDev(run: DevRun): Promise<number> {
   const isRaceFree =
     recording === undefined || (await finishRecording(run, terminal, { recording, baseline, exitCode }));
   return exitCode || (hasPassed && isRaceFree ? 0 : 1);
+}
+
+function warnOfFileWatchers(record: ClusterRecord, directory: string, terminal: Terminal): void {
+  if (record.site.kind === "processes" && record.directory.startsWith(directory + sep)) {
+    terminal.note(
+      `a file watcher sees every KV write in ${record.directory}: exclude it, or keep the cluster outside the project`,
+    );
+  }
+}
+
+function timesToPrimary<Times extends object>(
+  record: ClusterRecord,
+  regions: readonly string[],
+  findTimes: (region: string, primaryRegion: string) => Times | undefined,
+): (Times & { region: string })[] {
+  const voter = record.datacenters.find(({ datacenter }) => datacenter === record.configuration?.voters[0]);
+  const primaryRegion = voter?.region ?? record.topology.primaryRegion;
+  return [...new Set(regions)].flatMap((region) => {
+    const times = findTimes(region, primaryRegion);
+    return times === undefined ? [] : [{ region, ...times }];
+  });
 }
 
 async function startOwnCluster(

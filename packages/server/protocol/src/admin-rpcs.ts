@@ -44,6 +44,8 @@ interface Rpc<Name extends keyof Admin, Argument, Request, Result, Response> {
   readonly attempt: string | ((argument: NoInfer<Argument>) => string);
   /** Default: ADMIN_TIMEOUT_MS_DEFAULT. */
   readonly timeoutMs?: number | ((argument: NoInfer<Argument>) => number);
+  /** The database whose data the call returns, which the token must be allowed to read. */
+  readonly readsDatabase?: (message: Admin[Name]["request"]) => string;
   readonly request?: Codec<Argument, Admin[Name]["request"], Request>;
   readonly response?: Codec<Result, Admin[Name]["response"], Response>;
 }
@@ -68,6 +70,7 @@ export interface AdminRpc<Kind = RpcKind, Argument = unknown, Request = unknown,
   readonly name: keyof Admin;
   readonly attempt: string | ((argument: Argument) => string);
   readonly timeoutMs?: number | ((argument: Argument) => number);
+  readonly readsDatabase?: (message: never) => string;
   readonly request?: Codec<Argument, unknown, Request>;
   readonly response?: Codec<Result, unknown, Response>;
 }
@@ -231,6 +234,7 @@ export const ADMIN_RPCS = {
   /** @throws KvorumError permission_denied — the token may not read the database */
   inspectQueue: unary("InspectQueue", {
     attempt: "inspect the queue",
+    readsDatabase: ({ database }) => database,
     response: [queueInspectionToMessage, queueInspectionFromMessage],
   }),
 };

@@ -2,14 +2,7 @@
 import type { Metadata, ServerDuplexStream, UntypedServiceImplementation } from "@grpc/grpc-js";
 import type { Guard } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
-import {
-  ADMIN_RPCS,
-  type AdminHandlers,
-  type AdminRpc,
-  codecOf,
-  errorToStatus,
-  type QueueQuery,
-} from "@kvorum/protocol";
+import { ADMIN_RPCS, type AdminHandlers, type AdminRpc, codecOf, errorToStatus } from "@kvorum/protocol";
 import { tokenFrom } from "./caller.ts";
 import { serverStream, untilTakenOrCancelled } from "./server-stream.ts";
 import { unary } from "./unary.ts";
@@ -23,14 +16,14 @@ export function createAdminService(
   streams: Set<{ end(): void }>,
 ): UntypedServiceImplementation {
   const methods = Object.entries(ADMIN_RPCS).map(([key, row]) => {
-    const { kind, name } = row as AdminRpc;
+    const { kind, name, readsDatabase } = row as AdminRpc;
     const { decode } = codecOf(row as AdminRpc, "request");
     const { encode } = codecOf(row as AdminRpc, "response");
     const handle = (message: never) => Reflect.get(admin, key)(decode(message));
     const serve = async (message: never, { metadata }: { readonly metadata: Metadata }): Promise<unknown> => {
       // The gate sees only the metadata at the start of a call: neither the database, nor that a token was revoked since.
-      if (name === "InspectQueue") {
-        authorize(guard, metadata, { rights: ["read"], database: (message as QueueQuery).database });
+      if (readsDatabase !== undefined) {
+        authorize(guard, metadata, { rights: ["read"], database: readsDatabase(message) });
       } else if (kind === "duplex") {
         authorize(guard, metadata, { rights: ["operate"] });
       }
