@@ -1,22 +1,9 @@
-// Projects, by the command that runs them.
-//
-// - `npm test`: `quick`, the tests beside the code and those under test/ on simulated clusters or a single process. They are one
-//   project, because each project loads and compiles the sources again.
-// - `npm run test:long`: `slow` and `long`, the command line, clients, security and the documentation's commands against real
-//   nodes; `simulation`, seeds, mutants and scenarios; `chaos`, real processes under faults; `distance`, real connections
-//   compared with the emulated WAN (`npm run test:distance` runs it alone).
-// - `npm run test:browser`: `browser` looks at pages in a real one.
-// - `npm run test:package`: `package` installs kvorum into empty projects, as its users do.
-// - `npm run test:frameworks`: `frameworks` runs `kvorum dev` on real frameworks from npm.
-// - `npm run test:windows`: `windows` runs the packed package on Windows' Node under Wine.
-// - `npm run test:arm`: `arm` runs it on Arm's Node under QEMU.
-// - `npm run test:docker`: `docker` needs real containers.
-// - `npm run test:hosts`: `hosts` runs seven datacenters in network namespaces, with TLS and real delays.
-// - `npm run test:kubernetes`: `kubernetes` checks the manifests.
+// The projects of the tests. test/README.md says what each needs, and which command runs it. `quick` has both the tests beside the
+// code and some under test/, because each project loads and compiles the sources again.
 import { join } from "node:path";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
-import { SummaryReporter } from "./test/reporter.ts";
+import { SummaryReporter } from "./test/support/reporter.ts";
 
 /** For CPU-bound tests, allowing for two workers and other load on a shared machine. */
 const quickTestTimeoutMs = 60_000;
@@ -43,7 +30,7 @@ const largeHeap = {
   execArgv: [...nativeModules.execArgv, "--min-semi-space-size=64", "--max-semi-space-size=64", "--single-threaded-gc"],
 };
 
-const QUICK_OUTSIDE_PACKAGES = ["test/{archive,routing,replica,faults,tidy,mutants}/**/*.test.ts"];
+const QUICK_OUTSIDE_PACKAGES = ["test/*/{archive,routing,replica,faults,tidy,mutants}/**/*.test.ts"];
 
 // A file that takes two seconds or more stays out of `npm test` by naming its project: `simulation` if it computes, and `slow` if it
 // waits for processes or disks. A result that depends on real time needs `slow`: .ci/run gives `simulation` only spare CPU time.
@@ -57,7 +44,7 @@ const sharedModules = { isolate: false, setupFiles: ["test/support/restore-globa
 const processWorkers = { sequence: { groupOrder: 1 }, maxWorkers: 3 };
 
 /** Vitest starts the largest files first. These are small, but take so long that one worker would run them after all others. */
-const LONGEST_FILES = /\/test\/(simulation\/(generated-runs|mutants|sampled-accuracy)|long\/docs)\.test\.ts$/;
+const LONGEST_FILES = /\/(simulated\/(generated-runs|mutants|sampled-accuracy)|processes\/docs)\.test\.ts$/;
 
 class LongestFirstSequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -66,7 +53,7 @@ class LongestFirstSequencer extends BaseSequencer {
   }
 }
 
-/** A project of the files in test/NAME that starts the built package. */
+/** A project of the files in test/AREA/NAME that starts the built package. */
 function onBuiltPackage(
   name: string,
   settings: TestProjectInlineConfiguration["test"],
@@ -75,7 +62,7 @@ function onBuiltPackage(
     test: {
       name,
       ...nativeModules,
-      include: [`test/${name}/**/*.test.ts`],
+      include: [`test/*/${name}/**/*.test.ts`],
       globalSetup: "test/support/build-kvorum.ts",
       env: { KVORUM_PROGRAM: join(import.meta.dirname, "packages", "kvorum", "dist", "kvorum.js") },
       testTimeout: processTestTimeoutMs,
@@ -105,7 +92,7 @@ export default defineConfig({
         },
       },
       onBuiltPackage("simulation", {
-        include: ["test/simulation/**/*.test.ts", SLOW_SIMULATED],
+        include: ["test/*/simulated/**/*.test.ts", SLOW_SIMULATED],
         ...largeHeap,
         ...sharedModules,
         testTimeout: simulationTestTimeoutMs,
@@ -114,12 +101,17 @@ export default defineConfig({
         include: ["test/**/*.test.ts", SLOW_PROCESSES],
         exclude: [
           ...QUICK_OUTSIDE_PACKAGES,
-          "test/{docker,simulation,chaos,long,distance,browser,package,hosts,kubernetes,windows,arm,frameworks}/**",
+          "test/*/{docker,simulated,chaos,processes,distance,browser,package,hosts,kubernetes,windows,arm,frameworks}/**",
         ],
         ...sharedModules,
         ...processWorkers,
       }),
-      onBuiltPackage("long", { ...sharedModules, ...processWorkers, testTimeout: longTestTimeoutMs }),
+      onBuiltPackage("long", {
+        include: ["test/*/processes/**/*.test.ts"],
+        ...sharedModules,
+        ...processWorkers,
+        testTimeout: longTestTimeoutMs,
+      }),
       // These two run alone, because they measure write outages and compare timings.
       onBuiltPackage("chaos", { fileParallelism: false, sequence: { groupOrder: 2 } }),
       onBuiltPackage("distance", { sequence: { groupOrder: 3 }, testTimeout: longTestTimeoutMs }),
@@ -135,7 +127,7 @@ export default defineConfig({
       onBuiltPackage("windows", { testTimeout: simulationTestTimeoutMs, hookTimeout: simulationTestTimeoutMs }),
       onBuiltPackage("arm", { testTimeout: simulationTestTimeoutMs, hookTimeout: simulationTestTimeoutMs }),
       onBuiltPackage("docker", {
-        globalSetup: ["test/support/build-kvorum.ts", "test/docker/support/build-image.ts"],
+        globalSetup: ["test/support/build-kvorum.ts", "test/deployment/docker/support/build-image.ts"],
         // The environments of one file run side by side, one per core.
         maxConcurrency: 2,
         fileParallelism: false,

@@ -1,4 +1,4 @@
-// `npm run chaos -- --minutes M --seed N`: runs real processes under faults for a given time (test/chaos/main.ts).
-import { main } from "../test/chaos/main.ts";
+// `npm run chaos -- --minutes M --seed N`: runs real processes under faults for a given time (test/replication/chaos/main.ts).
+import { main } from "../test/replication/chaos/main.ts";
 
 await main(process.argv.slice(2));

@@ -1,4 +1,4 @@
-// Runs tests, and ends with one line that counts them. The count comes from test/reporter.ts.
+// Runs tests, and ends with one line that counts them. The count comes from test/support/reporter.ts.
 import { spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { existsSync, readFileSync, rmSync } from "node:fs";

@@ -1,6 +1,6 @@
-// npm run sim:mutant -- NAME…|--all: says what kills each mutant of test/mutants. Exit code 1: one survived.
-import { kill } from "../test/mutants/kill.ts";
-import { MUTANTS } from "../test/mutants/mutants.ts";
+// npm run sim:mutant -- NAME…|--all: says what kills each mutant of test/replication/mutants. Exit code 1: one survived.
+import { kill } from "../test/replication/mutants/kill.ts";
+import { MUTANTS } from "../test/replication/mutants/mutants.ts";
 
 const names = process.argv.slice(2);
 const chosen = names.includes("--all") ? MUTANTS : names.map((name) => MUTANTS.find((mutant) => mutant.name === name));

@@ -9,8 +9,8 @@ import { formatSummary, runTests } from "./run-tests.mjs";
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const browser = findBrowser();
 if (browser === undefined) {
-  const files = readdirSync(join(root, "test", "browser")).filter((name) => name.endsWith(".test.ts"));
-  const skipped = files.map((name) => ({ name: `test/browser/${name}`, reason: howToGetBrowser }));
+  const files = readdirSync(join(root, "test", "scenarios", "browser")).filter((name) => name.endsWith(".test.ts"));
+  const skipped = files.map((name) => ({ name: `test/scenarios/browser/${name}`, reason: howToGetBrowser }));
   process.stdout.write(`${formatSummary({ passed: 0, failed: [], skipped })}\n`);
 } else {
   runTests(["vitest", "run", "--project", "browser", ...process.argv.slice(2)], { KVORUM_BROWSER: browser });

@@ -11,8 +11,8 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 
 const missing = whatIsMissing();
 if (missing !== null) {
-  const files = readdirSync(join(root, "test", "docker")).filter((name) => name.endsWith(".test.ts"));
-  const skipped = files.map((name) => ({ name: `test/docker/${name}`, reason: missing }));
+  const files = readdirSync(join(root, "test", "deployment", "docker")).filter((name) => name.endsWith(".test.ts"));
+  const skipped = files.map((name) => ({ name: `test/deployment/docker/${name}`, reason: missing }));
   process.stdout.write(`${formatSummary({ passed: 0, failed: [], skipped })}\n`);
 } else {
   runTests(["vitest", "run", "--project", "docker", ...process.argv.slice(2)], { BASE_IMAGE: provideBaseImage() });

@@ -27,6 +27,6 @@ if (trial.status === 0) {
 } else {
   const reason = `${needs}; here: ${trial.error?.message ?? trial.stderr.trim()}`;
   process.stdout.write(
-    `${formatSummary({ passed: 0, failed: [], skipped: [{ name: "test/hosts/hosts.test.ts", reason }] })}\n`,
+    `${formatSummary({ passed: 0, failed: [], skipped: [{ name: "test/deployment/hosts/hosts.test.ts", reason }] })}\n`,
   );
 }

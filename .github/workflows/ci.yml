@@ -24,7 +24,7 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 24
-      # For test/kubernetes/install-tools.sh.
+      # For test/deployment/kubernetes/install-tools.sh.
       - if: github.event_name == 'schedule'
         uses: mamba-org/setup-micromamba@v3
       # Ubuntu's chromium package is a snap; the runner has Chrome. Root may install packages and create namespaces.

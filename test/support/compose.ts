@@ -6,7 +6,7 @@ import { type DatacenterRecord, readComposeCluster } from "@kvorum/cluster";
 import { type Kv, openKv } from "@kvorum/sdk";
 import { KVORUM } from "./kvorum.ts";
 
-export const ROOT = join(import.meta.dirname, "..", "..");
+export const ROOT = join(import.meta.dirname, "../..");
 
 let found: readonly DatacenterRecord[] | undefined;
 

@@ -7,8 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 /** The built CLI if the tests have built it, else the sources. */
-export const KVORUM =
-  process.env.KVORUM_PROGRAM ?? join(import.meta.dirname, "..", "..", "packages", "cli", "bin", "kvorum.mjs");
+export const KVORUM = process.env.KVORUM_PROGRAM ?? join(import.meta.dirname, "../../packages/cli/bin/kvorum.mjs");
 
 export interface CommandResult {
   readonly exitCode: number | null;

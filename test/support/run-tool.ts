@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { KVORUM } from "./kvorum.ts";
 
-export const ROOT = join(import.meta.dirname, "..", "..");
+export const ROOT = join(import.meta.dirname, "../..");
 /** Seeds 1 to this one together hit every probe. */
 export const CORPUS_SEED_MAX = 100;
 

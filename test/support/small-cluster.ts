@@ -1,7 +1,7 @@
 // The cheapest real cluster with a remote region: one process in Virginia and one in Frankfurt.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { TOPOLOGY } from "../security/topology.ts";
+import { TOPOLOGY } from "../operations/security/topology.ts";
 import { firstLine, type UpDocument, type Workplace } from "./kvorum.ts";
 
 export interface SmallCluster extends UpDocument {

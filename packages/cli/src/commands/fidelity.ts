@@ -50,5 +50,9 @@ async function run(context: CliContext, name: string | undefined, options: Fidel
   const { runFidelityCommand } = await import("../scenario/fidelity-command.ts");
   const file = findScenario(context.directory, name);
   const processes = options.processes === undefined ? "" : ` --processes ${options.processes}`;
-  await runFidelityCommand(context, { ...options, file, command: `npx kvorum fidelity ${shellWord(name)}${processes}` });
+  await runFidelityCommand(context, {
+    ...options,
+    file,
+    command: `npx kvorum fidelity ${shellWord(name)}${processes}`,
+  });
 }

@@ -3,9 +3,8 @@
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import type { SeedRange, Shard } from "@kvorum/simulator/corpus";
 import { SEEDS_MAX } from "@kvorum/simulator/limits";
-import { PROCESSES_MAX } from "../limits.ts";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { OPERATION_TIMEOUT_MS_MAX, TRANSFER_TIMEOUT_MS } from "../limits.ts";
+import { OPERATION_TIMEOUT_MS_MAX, PROCESSES_MAX, TRANSFER_TIMEOUT_MS } from "../limits.ts";
 import { wholeMsBetween } from "./duration-argument.ts";
 
 const SHARED_OPTIONS = {

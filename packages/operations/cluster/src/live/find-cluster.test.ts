@@ -89,7 +89,7 @@ test("mustFindCluster: a process that merely has the same pid does not count", a
 test("stopCluster: ends a paused process, and does nothing the second time", async ({ skip }) => {
   skip(
     !hasProcessTable(),
-    "without /proc, nodes are paused and stopped through control files: see test/long/platforms.test.ts",
+    "without /proc, nodes are paused and stopped through control files: see test/operations/processes/platforms.test.ts",
   );
   const cluster = await record("paused", 1);
   const child = await start(cluster);

@@ -1,4 +1,4 @@
-// Tests a session against an HTTP/2 server that stands for a node or for a proxy. test/long/proxy.test.ts has real ones.
+// Tests a session against an HTTP/2 server that stands for a node or for a proxy. test/clients/processes/proxy.test.ts has real ones.
 import { once } from "node:events";
 import { createServer, type ServerHttp2Stream } from "node:http2";
 import type { AddressInfo } from "node:net";

@@ -12,7 +12,7 @@ import { run } from "./run.ts";
 import { drawRunPlan, type RunPlan } from "./run-plan.ts";
 
 const SAFETY_MS = 12_000;
-/** The corpus (test/simulation) has many more. */
+/** The corpus (test/replication/simulated) has many more. */
 const SEEDS = [3, 4, 5];
 
 function planOf(seed: number): RunPlan {

@@ -1,0 +1,68 @@
+// Controls a store-program.mjs. It starts on demand and serves many life cycles, because its start costs more than one of them.
+import { type ChildProcessByStdio, spawn } from "node:child_process";
+import { once } from "node:events";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import type { Readable, Writable } from "node:stream";
+import { ROOT } from "../../support/run-tool.ts";
+
+export const DENO: string = join(ROOT, "node_modules", "deno", "deno");
+export const STORE_PROGRAM: string = join(import.meta.dirname, "store-program.mjs");
+
+export interface Reply {
+  readonly keys?: readonly number[];
+  readonly error?: { readonly code?: string; readonly message: string };
+}
+
+/** `return`: the program reaches its end. */
+export type ProcessEnd = "return" | "exit" | "kill";
+
+interface Running {
+  readonly child: ChildProcessByStdio<Writable, Readable, null>;
+  readonly lines: AsyncIterator<string>;
+  readonly exited: Promise<unknown[]>;
+}
+
+export class StoreProcess {
+  readonly #command: readonly [string, ...string[]];
+  #running: Running | undefined;
+
+  constructor(...command: readonly [string, ...string[]]) {
+    this.#command = command;
+  }
+
+  async send(command: object): Promise<Reply> {
+    this.#running ??= this.#start();
+    const { child, lines, exited } = this.#running;
+    child.stdin.write(JSON.stringify(command));
+    const { done, value } = await lines.next();
+    if (done) {
+      throw new Error(`the process ended with ${await exited}`);
+    }
+    return JSON.parse(value) as Reply;
+  }
+
+  async end(how: ProcessEnd): Promise<void> {
+    if (this.#running === undefined) {
+      return;
+    }
+    const { child, exited } = this.#running;
+    if (how === "kill") {
+      child.kill("SIGKILL");
+    } else {
+      child.stdin.end(how === "exit" ? JSON.stringify({ kind: "exit" }) : "");
+    }
+    const [exitCode, signal] = await exited;
+    this.#running = undefined;
+    if (how !== "kill" && exitCode !== 0) {
+      throw new Error(`the process ended with ${exitCode ?? signal}`);
+    }
+  }
+
+  #start(): Running {
+    const [program, ...words] = this.#command;
+    const env = { ...process.env, DENO_NO_UPDATE_CHECK: "1" };
+    const child = spawn(program, words, { env, stdio: ["pipe", "pipe", "inherit"] });
+    return { child, lines: createInterface(child.stdout)[Symbol.asyncIterator](), exited: once(child, "exit") };
+  }
+}

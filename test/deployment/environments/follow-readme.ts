@@ -1,0 +1,126 @@
+// The README's three uses, in its order. The cluster has two of its regions, with one datacenter each.
+import { expect } from "vitest";
+import { expectSample } from "../../repository/docs/follow-page.ts";
+import { type CommandStep, stepsOf } from "../../repository/docs/page-steps.ts";
+import type { UserProject } from "./user-project.ts";
+
+const REGIONS = ["us-east-1", "ap-south-1"];
+const OTHER_REGIONS = /^(?:eu-west-1|sa-east-1) .*\n/gm;
+export const LEARNER = "ap-south-1-a";
+export const INCLUDED_FILE = "compose.kvorum.yaml";
+
+const TOPOLOGY = {
+  name: "two",
+  primaryRegion: REGIONS[0],
+  regions: REGIONS.map((region) => ({ region, datacenters: [`${region}-a`] })),
+};
+
+/** The files that the commands below need. */
+export const INPUT_FILES = {
+  "regions.yaml": JSON.stringify(TOPOLOGY),
+  "short.yaml": JSON.stringify({
+    name: "short",
+    topology: REGIONS.join(),
+    duration: "1s",
+    workloads: [{ clientRegion: REGIONS[0], ratePerSecond: 5, mix: { write: 100 }, keys: { count: 5 } }],
+  }),
+};
+
+/** The commands of the README's first use, for one checkout. */
+export interface ComposeCommands {
+  readonly print: string;
+  /** `docker compose`, with the options that select the project. */
+  readonly compose: string;
+  readonly up: string;
+}
+
+export function composeCommandsOf(
+  project: UserProject,
+  { way, portOffset }: { readonly way: UserProject["environment"]["compose"]; readonly portOffset: number },
+): ComposeCommands {
+  const [print, up] = commandsUnder(project, "Compose up a multi-region cluster").map(({ command }) => command);
+  const [, command = "", saved = ""] = /^(.*) > (\S+)$/.exec(print ?? "") ?? [];
+  const [, usual = "", rest = ""] = /^((?:\w+=\w+ )?docker compose(?: -f \S+)?) (.*)/.exec(up ?? "") ?? [];
+  const compose = {
+    "no-file": usual,
+    dotenv: usual,
+    include: "docker compose",
+    "project-flag": `${usual} -p ${project.name}-flag`,
+  }[way];
+  // Environments run side by side. The manual of 0.6.0 says to change the ports in the file.
+  const movePorts = project.toolbox.page("docs/guides/containers.md").includes("--port-offset")
+    ? `--port-offset ${portOffset}`
+    : `| perl -pe 's/(?<=127.0.0.1:)(\\d+)/$1 + ${portOffset}/ge'`;
+  return {
+    print: `${command.replace(/--topology \S+/, "--topology regions.yaml")} ${movePorts} > ${way === "include" ? INCLUDED_FILE : saved}`,
+    compose,
+    up: `${compose} ${rest}`,
+  };
+}
+
+/** @returns the gRPC address of the second region */
+export async function composeUp(project: UserProject, { print, compose, up }: ComposeCommands): Promise<string> {
+  const [, , status] = commandsUnder(project, "Compose up a multi-region cluster");
+  const { command = "", sample = "" } = status ?? {};
+  await project.mustRun(`${print}\n${up}`);
+  const output = await project.mustRun(command);
+  expect(output).toContain("2 of 2 datacenters up");
+  // Longer ports widen the columns.
+  const [wanted = "", found = ""] = [sample, output].map((text) => text.replace(/ +/g, " "));
+  expectSample(command, wanted.replace(OTHER_REGIONS, "").replace(/term \d.*/, "…"), found);
+  expect(project.toolbox.page("README.md")).toContain(" run --rm scenario replication-lag`");
+  const measured = await project.run(`${compose} run --rm -v "$PWD/short.yaml:/work/short.yaml" scenario short.yaml`);
+  // Exit code 1 is a failed check, such as that of the links' timing, which is not under test here.
+  expect(measured.exitCode, measured.output).toBeOneOf([0, 1]);
+  await project.mustRun("test -s reports/short/report.html");
+  return /^ap-south-1 +(\S+)/m.exec(output)?.[1] ?? "";
+}
+
+/** The script must also pass tsc, after the change that `scenario new` asks for. */
+export async function measureLag(project: UserProject): Promise<void> {
+  const [create, run] = commandsUnder(project, "Measure replication lag with a script");
+  const created = await project.mustRun(create?.command ?? "false");
+  let { command = "false", sample = "" } = run ?? {};
+  if ((await project.run("tsc --noEmit")).exitCode !== 0) {
+    const [rename, from, to] = /mv (\S+) (\S+)$/m.exec(created) ?? [];
+    if (rename !== undefined) {
+      await project.mustRun(rename);
+      command = command.replace(`${from}`, `${to}`);
+    }
+  }
+  let result = await project.run(command);
+  if (project.environment.node === "20.19") {
+    expect(result).toEqual({ exitCode: 2, output: expect.stringContaining("needs Node 22 or newer") });
+    result = await project.run(command, { node: "24" });
+  }
+  expect(result.exitCode, result.output).toBe(0);
+  expectSample(command, sample, result.output);
+  expect(await project.run("tsc --noEmit"), `tsc, after: ${created}`).toEqual({ exitCode: 0, output: "" });
+}
+
+export async function useSdk(project: UserProject, address: string): Promise<void> {
+  const { program, sample } = sdkSampleOf(project);
+  (await project.open()).save("client.mjs", program.replace(/127\.0\.0\.1:\d+/, address));
+  expectSample("node", sample, await project.mustRun("node client.mjs"));
+}
+
+function commandsUnder(project: UserProject, heading: string): readonly CommandStep[] {
+  return stepsOf(sectionOf(project, heading)).filter((step) => step.kind === "command");
+}
+
+function sectionOf({ toolbox }: UserProject, heading: string): string {
+  return (
+    toolbox
+      .page("README.md")
+      .split(/^## /m)
+      .find((section) => section.startsWith(heading)) ?? ""
+  );
+}
+
+/** The README's SDK program, and its output. */
+export function sdkSampleOf(project: UserProject): { readonly program: string; readonly sample: string } {
+  const [, program = "", sample = ""] =
+    /```js\n(.*?)```\s+```\n(.*?)```/s.exec(sectionOf(project, "Use the SDK")) ?? [];
+  expect(sample).not.toBe("");
+  return { program, sample };
+}

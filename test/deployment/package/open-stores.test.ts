@@ -1,0 +1,126 @@
+// Embedded stores that are left open under test runners, and one that several threads need at once.
+// @module-tag full
+import { once } from "node:events";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { DENO } from "../../clients/life-cycle/store-process.ts";
+import { INSTALL_TIMEOUT_MS, InstalledProject } from "./installed-project.ts";
+
+const JEST = ["node", "--experimental-vm-modules", "node_modules/jest/bin/jest.js", "--no-watchman", "--runInBand"];
+const VITEST = ["node", "node_modules/vitest/vitest.mjs", "run", "--globals", "--no-file-parallelism"];
+
+const tarballs = new InstalledProject();
+let project: InstalledProject;
+
+beforeAll(async () => {
+  project = await InstalledProject.create(await tarballs.pack(), "jest@30", "vitest@5");
+  write("jest.config.json", '{ "transform": {} }');
+}, INSTALL_TIMEOUT_MS);
+
+afterAll(() => {
+  project[Symbol.dispose]();
+  tarballs[Symbol.dispose]();
+}, INSTALL_TIMEOUT_MS);
+
+function write(name: string, text: string): void {
+  writeFileSync(join(project.directory, name), text);
+}
+
+/** Writes two test files that open one store and never close it. @returns their paths */
+function writeTestFiles(name: string, body: string): readonly string[] {
+  mkdirSync(join(project.directory, name));
+  const paths = [`${name}/a.test.mjs`, `${name}/b.test.mjs`];
+  for (const path of paths) {
+    write(path, `import "kvorum/register"; const kv = await Deno.openKv("${name}/app.db"); ${body}`);
+  }
+  return paths;
+}
+
+function readCount(name: string): Promise<string> {
+  const program = `const kv = await (await import("kvorum")).openKv("${name}/app.db");
+    process.stdout.write(String((await kv.get(["count"])).value));`;
+  return project.mustRun("node", "--input-type=module", "-e", program);
+}
+
+test.for([
+  ["deno", [DENO, "test", "-A", "--no-check"], "const { test } = Deno;"],
+  ["node", ["node", "--test", "--test-concurrency=1"], 'import { test } from "node:test";'],
+  ["jest", JEST, ""],
+  ["vitest-forks", [...VITEST, "--pool=forks"], ""],
+  ["vitest-threads", [...VITEST, "--pool=threads"], ""],
+  ["vitest-vm", [...VITEST, "--pool=vmThreads"], ""],
+] as const)("%s: two files leave a store open after a write, and a failure is printed", async ([name, words, head]) => {
+  const body = `${head} test("counts", async () => {
+    const count = (await kv.get(["count"])).value + 1;
+    await kv.set(["count"], count);
+    if (count === 2) throw new Error("failed in file " + count);
+  });`;
+  expect(await project.run([...words, ...writeTestFiles(name, body)])).toEqual({
+    exitCode: 1,
+    output: expect.stringContaining("failed in file 2"),
+  });
+  expect(await readCount(name)).toBe("2");
+});
+
+test("deno: files that throw while they load, and so get no unload event, release the store", async () => {
+  const body = 'await kv.atomic().sum(["count"], 1n).commit(); throw new Error("failed to load");';
+  const { exitCode } = await project.run([DENO, "test", "-A", "--no-check", ...writeTestFiles("throws", body)]);
+  expect([exitCode, await readCount("throws")]).toEqual([1, "2"]);
+});
+
+test("jest: each file that shares a store gets its own classes and its own fake Date", async () => {
+  const body = `import { jest } from "@jest/globals";
+    test("shares", async () => {
+      const entry = { key: ["bytes", Uint8Array.of(1)], value: Uint8Array.of(2) };
+      const { versionstamp } = await kv.set(entry.key, entry.value);
+      expect((await kv.list({ prefix: ["bytes"] }).next()).value).toStrictEqual({ ...entry, versionstamp });
+      await kv.atomic().sum(["count"], 1n).commit();
+      jest.useFakeTimers({ now: Date.UTC(2100 + Number((await kv.get(["count"])).value)) });
+      await kv.set(["brief"], 1, { expireIn: 3_600_000 });
+      jest.advanceTimersByTime(7_200_000);
+      for await (const [{ value }] of kv.watch([["brief"]])) if (value === null) break;
+    }, 60_000);`;
+  expect(await project.mustRun(...JEST, ...writeTestFiles("realms", body))).toContain("2 passed");
+});
+
+/** Runs `deno serve --parallel` until each of its two threads has printed what it read, or its error. */
+async function serve(setUp: string): Promise<readonly string[]> {
+  const command = `DENO_JOBS=2 exec "${DENO}" serve --parallel -A --host 127.0.0.1 --port 0 server.mjs`;
+  const server = project.start(["sh", "-c", `${setUp}\n${command}`]);
+  onTestFinished(() => void server.kill("SIGKILL"));
+  const exited = once(server, "exit");
+  const reports: string[] = [];
+  for await (const line of createInterface(server.stdout)) {
+    if (reports.push(JSON.parse(line.replace(/^\[serve-worker.*?\]/, ""))) === 2) {
+      server.kill("SIGKILL");
+    }
+  }
+  await exited;
+  return reports.sort();
+}
+
+test("deno serve --parallel: the steps in data_locked serve the same data to every thread", async () => {
+  write(
+    "server.mjs",
+    `import "kvorum/register";
+    const report = await Deno.openKv(Deno.env.get("TARGET")).then(async (kv) => {
+      await kv.atomic().sum(["starts"], 1n).commit();
+      // One thread started on the embedded store, and two start on the node.
+      const wanted = Deno.env.get("TARGET").startsWith("http") ? 3 : 1;
+      for await (const [{ value }] of kv.watch([["starts"]])) if (value >= wanted) return "starts: " + value;
+    }, (error) => error.code + ": " + error.message);
+    console.log(JSON.stringify(report));
+    export default { fetch: () => new Response(report) };`,
+  );
+  const [refusal = "", served] = await serve(`export TARGET="Ada's app.db"`);
+  expect([refusal, served]).toEqual([expect.stringMatching(/^data_locked: .*app\.db is in use/), "starts: 1"]);
+
+  onTestFinished(async () => void (await project.run(["npx", "kvorum", "down", "--all"])));
+  const steps = refusal.split("\n").filter((line) => line.startsWith("  "));
+  const output = await project.mustRun("env", "SHELL=/bin/sh", "sh", "-ec", steps.join("\n"));
+  const variables = output.match(/export \w+=.*/g) ?? [];
+  const setUp = [...variables, 'export TARGET="$DENO_KV_DEFAULT_PATH"'].join("\n");
+  expect(await serve(setUp)).toEqual(["starts: 3", "starts: 3"]);
+});

@@ -1,0 +1,46 @@
+// `kvorum queue` and the queue length metric, against real nodes.
+import { openKv } from "@kvorum/sdk";
+import { expect, test } from "vitest";
+import { Workplace } from "../../support/kvorum.ts";
+import { ask, runInProcess } from "../../support/run-in-process.ts";
+import { startSmallCluster } from "../../support/small-cluster.ts";
+
+test("queue: the command and the metric follow the messages, and a replica answers when the leader is down", async () => {
+  await using workplace = new Workplace();
+  const { datacenters } = await startSmallCluster(workplace);
+  const inspect = (): Promise<unknown> => ask(workplace, "queue", "--database", "shop");
+  const scrape = async (): Promise<unknown> => {
+    const response = await fetch(`${datacenters[1]?.http}/metrics`);
+    return (await response.text()).match(/(?<=^kvorum_queue_messages).*/gm);
+  };
+  using kv = await openKv(datacenters[0]?.grpc, { database: "shop" });
+  await kv.enqueue("later", { delay: 3_600_000, backoffSchedule: [1] });
+  const { versionstamp } = await kv.enqueue({ ship: 7n });
+  expect(await ask(workplace, "queue")).toMatchObject({ database: "", length: 0, messages: [] });
+  expect(await inspect()).toMatchObject({
+    length: 2,
+    isLeader: true,
+    messages: [
+      { state: "ready", versionstamp, deliveries: 0, attemptsLeft: 6, message: { ship: { $bigint: "7" } } },
+      { state: "delayed", attemptsLeft: 2, message: "later" },
+    ],
+  });
+  const { stdout } = await runInProcess(workplace, "queue", "--database", "shop", "--limit", "1");
+  expect(stdout).toMatch(
+    /^2 messages: 1 ready, 1 delayed, 0 in flight\n.*\nready .*\n1 not listed; read at virginia\n$/,
+  );
+
+  const handler = Promise.withResolvers<void>();
+  void kv.listenQueue(() => handler.promise); // ends when kv is closed
+  await expect.poll(scrape, { timeout: 20_000 }).toEqual(['{state="waiting"} 1', '{state="in_flight"} 1']);
+  expect(await inspect()).toMatchObject({
+    ready: 0,
+    inFlight: 1,
+    messages: [{ state: "inFlight", deliveries: 1 }, {}],
+  });
+  handler.resolve();
+  await expect.poll(scrape, { timeout: 20_000 }).toEqual(['{state="waiting"} 1', '{state="in_flight"} 0']);
+
+  await ask(workplace, "fault", "kill", "virginia");
+  expect(await inspect()).toMatchObject({ length: 1, datacenter: "frankfurt", isLeader: false });
+});

@@ -1,0 +1,165 @@
+// A cluster of an earlier release, taken from git history, is upgraded one node at a time while clients use every node.
+import { execFileSync, spawnSync } from "node:child_process";
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { mustExist } from "@kvorum/base";
+import { connectAdmin } from "@kvorum/protocol";
+import { PROTOCOL_VERSION } from "@kvorum/replica";
+import { KvU64, openKv } from "@kvorum/sdk";
+import { expect, test, vi } from "vitest";
+import { NodeProcess } from "../../support/node-process.ts";
+
+/** The last release, one whose log lacks the lease, one whose log lacks the regions, and one that does not negotiate the peer protocol. */
+const RELEASES = [
+  { commit: "51b9769", protocolVersion: 5, options: { tags: ["full"] } },
+  { commit: "3c95083", protocolVersion: 4, options: {} },
+  { commit: "17739d4", protocolVersion: 3, options: { tags: ["full"] } },
+  {
+    commit: "5b771b4",
+    protocolVersion: 1,
+    // The release's own start is not under test, and a replica of it has been seen to stall there on a busy machine.
+    options: { tags: ["full"], retry: { count: 1, condition: /^before the upgrade/ } },
+  },
+];
+type Release = (typeof RELEASES)[number];
+
+const ROOT = join(import.meta.dirname, "../../..");
+const VOTERS = ["us-east4-a", "us-east4-b", "us-east4-c"];
+const REGIONS = [
+  { region: "us-east4", datacenters: VOTERS },
+  { region: "europe-west3", datacenters: ["europe-west3-a", "europe-west3-b"] },
+];
+const WAIT = { timeout: 90_000, interval: 200 };
+const COMMITS_PER_STAGE = 100;
+
+/** Returns the release's node program. It runs its own packages with this checkout's third-party libraries. */
+function checkOutRelease({ commit }: Release, directory: string): string {
+  const checkout = join(directory, commit);
+  const archive = join(directory, "release.tar");
+  mkdirSync(join(checkout, "node_modules/@kvorum"), { recursive: true });
+  execFileSync("git", ["archive", "--output", archive, commit, "packages", "proto", "package.json"], { cwd: ROOT });
+  execFileSync("tar", ["-xf", archive, "-C", checkout]);
+  symlinkSync(join(ROOT, "node_modules"), join(directory, "node_modules"));
+  for (const path of globSync("packages/{*,*/*}/package.json", { cwd: checkout }).map(dirname)) {
+    const { name } = JSON.parse(readFileSync(join(checkout, path, "package.json"), "utf8"));
+    symlinkSync(join(checkout, path), join(checkout, "node_modules", name));
+  }
+  return join(checkout, "packages/node/bin/kvorum-node.mjs");
+}
+
+async function createNodes(resources: AsyncDisposableStack): Promise<ReadonlyMap<string, NodeProcess>> {
+  const nodes = new Map<string, NodeProcess>();
+  const topology = { name: "mixed", primaryRegion: "us-east4", regions: REGIONS };
+  const peers: object[] = [];
+  for (const { region, datacenters } of REGIONS) {
+    for (const datacenter of datacenters) {
+      const node = resources.use(await NodeProcess.create());
+      peers.push({ datacenter, region, grpc: node.address, http: `http://127.0.0.1:${node.settings.httpPort}` });
+      Object.assign(node.settings, { datacenter, topology, peers });
+      nodes.set(datacenter, node);
+    }
+  }
+  return nodes;
+}
+
+async function statusOf(node: NodeProcess) {
+  const admin = connectAdmin(node.address);
+  try {
+    return await admin.getStatus();
+  } finally {
+    admin.close();
+  }
+}
+
+function loggedClusterVersions(node: NodeProcess): readonly number[] {
+  const lines = readFileSync(String(node.settings.logFile), "utf8").split("\n");
+  return lines.filter((line) => line.includes('"cluster_version"')).map((line) => JSON.parse(line).version);
+}
+
+/** Increments a counter and reads it back until aborted. */
+async function runClient(node: NodeProcess, load: { acknowledged: number }, signal: AbortSignal): Promise<void> {
+  using kv = await openKv(node.address, { timeoutMs: 60_000 });
+  while (!signal.aborted) {
+    await kv.atomic().sum(["counter"], 1n).commit();
+    const acknowledged = ++load.acknowledged;
+    expect((await kv.get<KvU64>(["counter"])).value?.value).toBeGreaterThanOrEqual(acknowledged);
+  }
+}
+
+for (const release of RELEASES) {
+  const { commit, options } = release;
+  test(`rolling upgrade from ${commit}: under load every commit is applied once, on every replica`, {
+    timeout: 600_000,
+    ...options,
+  }, async ({ skip }) => {
+    skip(spawnSync("git", ["cat-file", "-e", commit], { cwd: ROOT }).status !== 0, `git history lacks ${commit}`);
+    await checkUpgradeFrom(release);
+  });
+}
+
+async function checkUpgradeFrom(release: Release): Promise<void> {
+  await using resources = new AsyncDisposableStack();
+  const directory = resources.adopt(mkdtempSync(join(tmpdir(), "kvorum-release-")), (path) =>
+    rmSync(path, { recursive: true }),
+  );
+  const released = checkOutRelease(release, directory);
+  const byId = await createNodes(resources);
+  const nodeOf = (id: string): NodeProcess => mustExist(byId.get(id), id);
+  const nodes = [...byId.values()];
+  for (const node of nodes) {
+    node.start({}, released);
+  }
+  await Promise.all(nodes.map((node) => node.untilServing()));
+
+  const load = { acknowledged: 0 };
+  const stop = resources.adopt(new AbortController(), (controller) => controller.abort());
+  const clients = Promise.all(nodes.map((node) => runClient(node, load, stop.signal)));
+  // A failed test kills the nodes under its clients.
+  clients.catch(() => undefined);
+  const untilReplicated = async (stage: string): Promise<void> => {
+    const target = load.acknowledged + COMMITS_PER_STAGE;
+    await Promise.race([clients, vi.waitUntil(() => load.acknowledged >= target, WAIT)]);
+    const index = Math.max(...(await Promise.all(nodes.map(statusOf))).map(({ appliedIndex }) => appliedIndex));
+    for (const node of nodes) {
+      await vi.waitFor(async () => {
+        const status = await statusOf(node);
+        expect(status.appliedIndex, `${stage}: ${JSON.stringify(status)}`).toBeGreaterThanOrEqual(index);
+      }, WAIT);
+    }
+  };
+  const restart = async (id: string, program?: string): Promise<void> => {
+    const node = nodeOf(id);
+    node.signal("SIGTERM");
+    await node.exit();
+    node.start({}, program);
+    await node.untilServing();
+    await untilReplicated(`after the restart of ${id}`);
+  };
+  await untilReplicated("before the upgrade");
+
+  // An old leader with a new relay and new followers; the new relay has an old sibling.
+  const leader = await vi.waitUntil(async () => (await statusOf(nodeOf("us-east4-a"))).leader, WAIT);
+  for (const id of ["europe-west3-a", ...VOTERS.filter((voter) => voter !== leader)]) {
+    await restart(id);
+  }
+  // A new leader with an old follower.
+  await restart(leader, released);
+  await restart(leader);
+  expect(Math.max(...nodes.flatMap(loggedClusterVersions))).toBeLessThanOrEqual(release.protocolVersion);
+  await restart("europe-west3-b");
+  await vi.waitUntil(() => VOTERS.every((id) => loggedClusterVersions(nodeOf(id)).at(-1) === PROTOCOL_VERSION), WAIT);
+  await vi.waitFor(async () => {
+    const recorded = (await Promise.all(nodes.map(statusOf))).map(({ members }) => members.length);
+    expect(recorded).toEqual(nodes.map(() => nodes.length));
+  }, WAIT);
+
+  stop.abort();
+  await clients;
+  using kv = await openKv(nodeOf(leader).address);
+  expect((await kv.get(["counter"])).value).toEqual(new KvU64(BigInt(load.acknowledged)));
+  await vi.waitUntil(
+    async () => new Set((await Promise.all(nodes.map(statusOf))).map(({ stateDigest }) => stateDigest)).size === 1,
+    WAIT,
+  );
+}

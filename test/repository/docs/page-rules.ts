@@ -1,0 +1,145 @@
+// What the pages of the manual assume, and how commands that do not simply succeed are run.
+
+export interface Rule {
+  /** The rule applies to the commands that contain this text. */
+  readonly command: string;
+  /** Why the command is not run. */
+  readonly skip?: string;
+  /** A script that creates what the command needs. */
+  readonly before?: string;
+  /** A script that checks the command's effect. */
+  readonly after?: string;
+  /** A part of the command, such as a placeholder, and what is run in its place. */
+  readonly replace?: readonly [string, string];
+  /** The command runs until Ctrl-C, and is ready when it has printed this. */
+  readonly ready?: RegExp;
+  /** The command depends on replication, which a reader cannot outrun but a script can. */
+  readonly isRetried?: boolean;
+  /** The sample shows an application that the page does not include, so it is not compared. */
+  readonly isIllustration?: boolean;
+}
+
+export interface PageRules {
+  /** A script that creates what the page assumes. */
+  readonly setup?: string;
+  /** The page assumes a cluster with TLS and tokens, described by ours.json and topology.yaml. */
+  readonly hasHosts?: boolean;
+  readonly rules?: readonly Rule[];
+}
+
+const NOTES = "cp node_modules/kvorum/examples/notes/* .";
+const CLUSTER = "kvorum up --detach --topology local";
+const RECORD = `'{"key":["user",2],"value":"Grace"}'`;
+
+const COMMON_RULES: readonly Rule[] = [
+  { command: "-- deno run", ready: /^console +http/m },
+  { command: "up --open", ready: /^console +http/m },
+  { command: "console --open", ready: /http:\S+/ },
+  { command: "playground", ready: /http:\S+/ },
+  { command: "kvorum get", isRetried: true },
+  { command: "s3://", replace: ["s3://bucket/prefix", "./archive"] },
+  {
+    command: "--cluster compose",
+    skip: "needs Docker; test/deployment/docker runs the CLI against the Compose cluster",
+  },
+  { command: "docker compose ", skip: "needs Docker; test/deployment/docker starts the Compose cluster" },
+  { command: "kubectl", skip: "needs Kubernetes; test/deployment/kubernetes runs the Job" },
+  { command: "kvorum bench", skip: "a benchmark needs an idle machine for minutes" },
+  { command: "npm:kvorum", skip: "needs the unpacked tarball and the npm registry" },
+  { command: "run day-of-traffic", skip: "test/scenarios/simulated/scenarios.test.ts runs this scenario" },
+];
+
+export const PAGE_RULES: Readonly<Record<string, PageRules>> = {
+  "README.md": {
+    setup: NOTES,
+    rules: [{ command: "kvorum sweep", skip: "docs/guides/what-if.md has the same command" }],
+  },
+  "docs/concepts.md": { setup: NOTES },
+  "docs/guides/audit.md": {
+    setup: `${CLUSTER} | grep ^export > variables
+      echo 'import { openKv } from "kvorum";
+        await (await openKv(process.env.DENO_KV_DEFAULT_PATH)).get(["cart"], { consistency: "eventual" });' > app.ts`,
+    rules: [
+      { command: "node app.ts", replace: ["node", "node --env-file variables"] },
+      { command: "audit report", isIllustration: true },
+    ],
+  },
+  "docs/guides/dev.md": {
+    setup: `${NOTES}
+      echo 'Deno.test("get", async () => { using kv = await Deno.openKv(); await kv.get(["a"]); });' > get.test.ts`,
+    rules: [{ command: "adversary on", before: "kvorum up --detach" }],
+  },
+  "docs/guides/queues.md": {
+    setup: `${CLUSTER}; kvorum enqueue '{"ship":7}' --database shop`,
+    rules: [{ command: "kvorum queue", isIllustration: true }],
+  },
+  "docs/guides/races.md": {
+    setup: `${NOTES}
+      echo 'import { seedNotes } from "./db.ts"; import { handle } from "./routes.ts"; await seedNotes(); const { addr } = Deno.serve({ hostname: "127.0.0.1", port: 0 }, handle); await fetch("http://127.0.0.1:" + addr.port + "/notes/1/like", { method: "POST" }).then((it) => it.text()); Deno.exit();' > e2e.ts`,
+    rules: [{ command: "--baseline", replace: ["-- npm run test:e2e", "--update-baseline -- deno run -A e2e.ts"] }],
+  },
+  "docs/guides/run-a-scenario.md": {
+    rules: [
+      {
+        command: "report compare",
+        before: "cp -r reports/leader-crash reports/before; cp -r reports/leader-crash reports/after",
+      },
+    ],
+  },
+  "docs/guides/scripts.md": { setup: NOTES },
+  "docs/guides/shell.md": { setup: "kvorum up --detach" },
+  "docs/guides/what-if.md": {
+    setup: NOTES,
+    rules: [
+      { command: "--calibrate", skip: "docs/reference/fidelity.md has the same command" },
+      {
+        command: "sweep last-week",
+        skip: "it runs a week ten times; test/scenarios/processes/sweep.test.ts searches a short curve",
+      },
+      { command: "run last-week", skip: "test/scenarios/simulated/scenarios.test.ts runs this scenario" },
+      // With three seeds per point, the sweeps take six minutes of CPU time.
+      { command: "kvorum sweep", replace: ["sweep", "sweep --seeds 1..1"] },
+      { command: "kvorum dev", after: "curl -fsS http://127.0.0.1:8000/notes" },
+    ],
+  },
+  "docs/operations/backup.md": {
+    setup: CLUSTER,
+    rules: [
+      { command: "archive run", ready: /base/ },
+      {
+        command: "archive list",
+        before: `kvorum set '["users",1]' '"Ada"'; node -p 'new Date().toISOString()' > time; kvorum delete '["users",1]'`,
+        isRetried: true,
+      },
+      { command: "kvorum restore", replace: ["10 minutes ago", "$(cat time)"], isRetried: true },
+      { command: "kvorum import", after: `kvorum get '["users",1]' | grep Ada` },
+    ],
+  },
+  "docs/operations/kubernetes.md": {
+    setup: "ln -s node_modules/kvorum/deploy deploy",
+    rules: [{ command: "kvorum cert", replace: ["~/", "./"] }],
+  },
+  "docs/operations/recovery.md": { hasHosts: true, rules: [{ command: "NAME", replace: ["NAME", "virginia-1"] }] },
+  "docs/operations/several-hosts.md": { hasHosts: true },
+  "docs/reference/data-files.md": {
+    rules: [
+      { command: "export all.ndjson --embedded", before: `echo ${RECORD} | kvorum import --embedded data` },
+      { command: "users.ndjson.gz", before: `${CLUSTER}; echo ${RECORD} | gzip > users.ndjson.gz` },
+      { command: "unzstd", before: `echo ${RECORD} | zstd > users.ndjson.zst` },
+      {
+        command: "jq",
+        before: `echo '{"users":[{"id":3}]}' > all.json`,
+        after: `kvorum get '["user",3]' | grep 'id: 3'`,
+      },
+      {
+        command: "--from-deno",
+        before: `deno eval --unstable-kv 'using kv = await Deno.openKv("kv.sqlite3"); await kv.set(["a"], 1)'`,
+      },
+    ],
+  },
+  "docs/reference/security.md": { hasHosts: true },
+};
+
+export function rulesFor(page: string, command: string): readonly Rule[] {
+  return [...COMMON_RULES, ...(PAGE_RULES[page]?.rules ?? [])].filter((rule) => command.includes(rule.command));
+}

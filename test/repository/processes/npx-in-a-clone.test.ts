@@ -1,0 +1,38 @@
+// `npx` runs a project's `prepare` script before its own command. The project here has the real script, and stand-ins for the rest.
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, dirname, join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+
+const REPOSITORY = join(import.meta.dirname, "../../..");
+
+function createClone(programs: readonly string[]) {
+  const directory = mkdtempSync(join(tmpdir(), "kvorum-clone-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const { prepare } = JSON.parse(readFileSync(join(REPOSITORY, "package.json"), "utf8")).scripts;
+  const manifest = { name: "kvorum", version: "0.0.0", bin: { kvorum: "kvorum" }, scripts: { prepare } };
+  writeFileSync(join(directory, "package.json"), JSON.stringify(manifest));
+  cpSync(join(REPOSITORY, "tools", "skips-build.mjs"), join(directory, "tools", "skips-build.mjs"));
+  for (const program of programs) {
+    mkdirSync(dirname(join(directory, program)), { recursive: true });
+    writeFileSync(join(directory, program), `#!/bin/sh\necho ran ${program}\n`, { mode: 0o755 });
+  }
+  // The repository's build tools must not be found.
+  const PATH = (process.env.PATH ?? "")
+    .split(delimiter)
+    .filter((directory) => !directory.includes("node_modules"))
+    .join(delimiter);
+  const env = { PATH, HOME: directory, npm_config_offline: "true" };
+  return (...words: string[]) => spawnSync("npm", words, { cwd: directory, env, encoding: "utf8" });
+}
+
+test("clone: npx kvorum runs without the build tools, which the demo does not install", () => {
+  expect(createClone(["kvorum"])("exec", "--yes", "kvorum")).toMatchObject({ status: 0, stdout: "ran kvorum\n" });
+});
+
+test("clone: packing builds, and fails without the build tools", () => {
+  const tools = ["node_modules/.bin/tsdown", "node_modules/.bin/vite"];
+  expect(createClone(["kvorum", ...tools])("pack").stdout).toContain(tools.map((tool) => `ran ${tool}\n`).join(""));
+  expect(createClone(["kvorum"])("pack").stderr).toMatch(/tsdown: (?:command )?not found/);
+});

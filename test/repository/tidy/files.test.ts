@@ -1,0 +1,90 @@
+// Conventions for all files that can be checked automatically.
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { expect, test } from "vitest";
+import { codeOf, findings, mustReadFiles, REPOSITORY_DIRECTORY } from "./source-files.ts";
+
+const LINES_MAX = 500;
+
+const isSource = (path: string): boolean => /^(?:packages\/.+\/(?:src|bin)|test|tools)\/.*\.(?:tsx?|mjs)$/.test(path);
+const sources = mustReadFiles(".", isSource);
+const tests = sources.filter(({ path }) => path.endsWith(".test.ts"));
+const documents = mustReadFiles(".", (path) => path.endsWith(".md"));
+
+test(`files: none is longer than ${LINES_MAX} lines`, () => {
+  const long = findings(sources, ({ text }) => {
+    const lines = text.split("\n").length - 1;
+    return lines > LINES_MAX ? [`${lines} lines`] : [];
+  });
+  expect(long).toEqual([]);
+});
+
+/** Test files are described by their titles; every other file needs a header comment. */
+test("files: each says in its first line what it is", () => {
+  const silent = sources.filter(
+    ({ path, text }) => !/(?:\/index|\.test)\.ts$/.test(path) && !/^(?:#![^\n]*\n)?(?:\/\/|\/\*)/.test(text),
+  );
+  expect(silent.map(({ path }) => path)).toEqual([]);
+});
+
+test("files: names are kebab-case", () => {
+  const odd = sources.filter(
+    ({ path }) =>
+      !/^[a-z0-9-]+(?:\.(?:property|bench|worker|d))?(?:(?:\.slow|\.simulation)?\.test)?\.(?:tsx?|mjs)$/.test(
+        path.split("/").at(-1) ?? "",
+      ),
+  );
+  expect(odd.map(({ path }) => path)).toEqual([]);
+});
+
+test("files: an index.ts is a list of exports and nothing else", () => {
+  const indexes = sources.filter(({ path }) => path.endsWith("/src/index.ts"));
+  const wrong = findings(indexes, ({ text }) =>
+    codeOf(text)
+      .split(";")
+      .map((statement) => statement.trim())
+      .filter((statement) => statement !== "" && !/^export\s+(?:type\s+)?\{[^}]*\}\s*from\s*""$/.test(statement)),
+  );
+  expect(indexes.length).toBeGreaterThan(0);
+  expect(wrong).toEqual([]);
+});
+
+test("files: a TODO names the condition that ends it", () => {
+  const unconditional = findings(sources, ({ path, text }) =>
+    path === "test/repository/tidy/files.test.ts"
+      ? []
+      : [...text.matchAll(/\bTODO\b(?! when )[^\n]*/g)].map(([comment]) => comment),
+  );
+  expect(unconditional).toEqual([]);
+});
+
+test("tests: flat, and none is permanently skipped or focused", () => {
+  const wrong = findings(tests, ({ text }) =>
+    [...codeOf(text).matchAll(/(?:^|[^.\w])(?:describe\(|(?:test|it)\.(?:only|todo|skip)\()/g)].map(([use]) =>
+      use.trim(),
+    ),
+  );
+  expect(wrong).toEqual([]);
+});
+
+test("tests: a skipped one gives its reason, which skipIf and runIf cannot", () => {
+  const wrong = findings(tests, ({ text }) => [...codeOf(text).matchAll(/\.(?:skipIf|runIf)\(/g)].map(([use]) => use));
+  expect(wrong).toEqual([]);
+});
+
+test("tests: none sleeps", () => {
+  const wrong = findings(tests, ({ text }) =>
+    [...codeOf(text).matchAll(/new Promise\(\(?\w*\)?\s*=>\s*setTimeout|\bsleep\(/g)].map(([use]) => use),
+  );
+  expect(wrong).toEqual([]);
+});
+
+test("documents: every relative link resolves", () => {
+  const broken = findings(documents, ({ path, text }) =>
+    [...text.matchAll(/\]\(([^)\s#]+)(?:#[^)]*)?\)/g)]
+      .map((match) => match[1] ?? "")
+      .filter((target) => !/^[a-z]+:/.test(target))
+      .filter((target) => !existsSync(join(REPOSITORY_DIRECTORY, dirname(path), target))),
+  );
+  expect(broken).toEqual([]);
+});

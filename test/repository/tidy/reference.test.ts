@@ -1,0 +1,25 @@
+// The committed reference is what the code generates.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { REFERENCE_PAGES } from "../../../tools/reference/pages.ts";
+import { REPOSITORY_DIRECTORY } from "./source-files.ts";
+
+test.for(Object.entries(REFERENCE_PAGES))("reference: %s is up to date", ([path, render]) => {
+  const committed = readFileSync(join(REPOSITORY_DIRECTORY, path), "utf8");
+  expect(committed, "run `npm run generate` and commit docs/reference").toBe(render());
+});
+
+test("reference: the API has docstrings above line comments and inherited options, but no implementation signatures", () => {
+  const api = readFileSync(join(REPOSITORY_DIRECTORY, "docs/reference/api.md"), "utf8");
+  for (const member of [
+    "get<",
+    "async listenQueue(",
+    "readonly accessToken?: string |",
+    "readonly tls?",
+    "readonly runs?",
+  ]) {
+    expect(api).toContain(`*/\n  ${member}`);
+  }
+  expect(api).not.toContain("async get<");
+});

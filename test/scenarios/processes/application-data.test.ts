@@ -1,0 +1,254 @@
+// Measuring a cluster leaves an application's records and messages as they were, and adds none.
+import { once } from "node:events";
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Report } from "@kvorum/scenario";
+import { type KvKey, openKv } from "@kvorum/sdk";
+import { expect, test } from "vitest";
+import { TOPOLOGY } from "../../operations/security/topology.ts";
+import { firstLine, KVORUM, type UpDocument, Workplace } from "../../support/kvorum.ts";
+import { ProtectedCluster } from "../../support/protected-cluster.ts";
+import { ask } from "../../support/run-in-process.ts";
+import { startSmallCluster } from "../../support/small-cluster.ts";
+
+const KINDS = ["kv", "bank", "counter", "queue", "watch", "traveller", "register", "expiry", "database"];
+const PREFIXES = [
+  ...KINDS,
+  ..."article cart document event order price profile sales scenario ticket user video".split(" "),
+  ..."greeting kvorum kvorum-probe kvorum-console-traffic".split(" "),
+  ...["note", "colour", "order", "price", "profile"].map((name) => `lesson-${name}`),
+];
+const SUFFIXES: readonly KvKey[] = [[], [0], [1], ["ready"], ["warm-up"], ["available"], ["visible", 1], ["blind"]];
+/** Queue and expiry workloads name their databases after themselves. */
+const DATABASES = ["", "orders", "queue", "expiry"];
+const POLL = { timeout: 60_000 };
+const PROBES = { timeToVisible: {}, availability: {} };
+const HANDLES_SCRIPT = `
+import { strict as assert } from "node:assert";
+import { defineScenario } from "kvorum/scenario";
+const [kv, other] = [await Deno.openKv(), await Deno.openKv("other.db")];
+async function run(client) {
+  assert.equal((await kv.get(["cart", 0])).value, null);
+  await Promise.all([kv.set(["cart", 1], 1), other.set(["cart", 0], 1), kv.enqueue(1), client.dropDatabase("orders")]);
+  assert.equal((await client.get(["cart", 1])).value, 1);
+}
+export const scenario = defineScenario({
+  name: "handles", topology: "topology.json", temporaryDatabase: true, duration: "1s",
+  workloads: [{ kind: "function", name: "run", clientRegion: "us-east4", ratePerSecond: 10, run }],
+});`;
+
+function workloadOf(kind: string): object {
+  const fields = {
+    kv: { keys: { count: 20 }, mix: { write: 50, eventualRead: 50 } },
+    traveller: { itinerary: ["europe-west3"] },
+  }[kind];
+  return { kind, name: kind, clientRegion: "us-east4", ratePerSecond: 10, ...fields };
+}
+
+function writeScenario({ directory }: Workplace, name: string, fields: object): string {
+  const text = JSON.stringify({ name, topology: TOPOLOGY, duration: "2s", ...fields });
+  writeFileSync(join(directory, `${name}.yaml`), text);
+  return text;
+}
+
+function open({ datacenters }: UpDocument, options: { database?: string; region?: string } = {}) {
+  return openKv(
+    datacenters.map(({ grpc }) => grpc),
+    options,
+  );
+}
+
+async function seed(cluster: UpDocument): Promise<void> {
+  for (const database of DATABASES) {
+    using kv = await open(cluster, { database });
+    const write = kv.atomic().enqueue("due").enqueue("delayed", { delay: 86_400_000 });
+    for (const prefix of PREFIXES) {
+      for (const [i, suffix] of SUFFIXES.entries()) {
+        write.set([prefix, ...suffix], "the application's", i % 2 === 0 ? {} : { expireIn: 86_400_000 });
+      }
+    }
+    await write.commit();
+  }
+}
+
+/** One line per database, record and message. A change of a value or an expiry changes the versionstamp. */
+async function contentsOf(workplace: Workplace, cluster: UpDocument): Promise<readonly string[]> {
+  using admin = await open(cluster);
+  const lines: unknown[] = [];
+  for (const { name: database } of await admin.listDatabases()) {
+    using kv = await open(cluster, { database });
+    const entries = await Array.fromAsync(kv.list({ prefix: [] }));
+    const { messages } = await ask<{ messages: Record<string, unknown>[] }>(workplace, "queue", "--database", database);
+    lines.push(
+      database,
+      ...entries.map(({ key, versionstamp }) => [database, key, versionstamp]),
+      ...messages.map(({ versionstamp, state, deliveries }) => [database, versionstamp, state, deliveries]),
+    );
+  }
+  return lines.map((line) => JSON.stringify(line));
+}
+
+/** Requires the checks that do not depend on this machine's speed. */
+async function run(workplace: Workplace, { cluster }: UpDocument, name: string): Promise<Report & { stderr: string }> {
+  const { stdout, stderr } = await workplace.run("run", name, "--cluster", cluster, "--json");
+  const report = JSON.parse(stdout) as Report;
+  expect(report.checks, stdout).toBeDefined();
+  expect
+    .soft(
+      report.checks.filter(({ name, ok }) => !ok && /^(?!links)[\w -]+: /.test(name)),
+      name,
+    )
+    .toEqual([]);
+  return { ...report, stderr };
+}
+
+/** Performs the actions of the console's clients, lessons and scenario pane, and stops it while they run. */
+async function useConsole(workplace: Workplace, scenario: string): Promise<void> {
+  const child = workplace.start("console", "--json");
+  const url = new URL(JSON.parse(await firstLine(child)).url);
+  const headers = { authorization: `Bearer ${url.hash.slice(1)}` };
+  const { body } = await fetch(new URL("/api/news", url), { headers });
+  let updates = "";
+  const write = (text: string): void => {
+    updates += text;
+  };
+  const reading = body
+    ?.pipeThrough(new TextDecoderStream())
+    .pipeTo(new WritableStream({ write }))
+    .catch(() => {});
+  const client = { client: "a", region: "us-east4" };
+  for (const [act, awaited] of [
+    [{ kind: "traffic" }, /"hasWrites":true/],
+    [{ kind: "set", ...client, key: "greeting", value: "hello" }, /"written"/],
+    [{ kind: "get", ...client, key: "greeting", consistency: "strong" }, /"read","value":"hello"/],
+    [{ kind: "delete", ...client, key: "lesson-note" }, /"written"/],
+    [{ kind: "enqueue", ...client, value: "order 1" }, /"written"/],
+    [{ kind: "listen", ...client }, /"delivered"[^}]*order 1/],
+    [{ kind: "run", scenario }, /"step":"load"/],
+  ] as const) {
+    updates = "";
+    await fetch(new URL("/api/wishes", url), { method: "POST", headers, body: JSON.stringify({ kind: "act", act }) });
+    await expect.poll(() => updates, POLL).toMatch(awaited);
+  }
+  child.kill("SIGINT");
+  await Promise.all([once(child, "exit"), reading]);
+}
+
+test("application data: concurrent scenarios and scripts, the console and a failover leave it unchanged", async () => {
+  await using workplace = new Workplace();
+  const cluster = await startSmallCluster(workplace);
+  await seed(cluster);
+  const before = await contentsOf(workplace, cluster);
+  mkdirSync(join(workplace.directory, "node_modules"));
+  symlinkSync(join(KVORUM, "..", ".."), join(workplace.directory, "node_modules", "kvorum"), "junction");
+  await workplace.json("scenario", "new", "lag.mts", "--topology", "topology.json");
+  const own = { probes: PROBES, workloads: ["queue", "expiry", "database"].map(workloadOf) };
+  writeScenario(workplace, "released", own);
+  const [lag] = await Promise.all(["replication-lag", "lag.mts", "released"].map((it) => run(workplace, cluster, it)));
+  expect(await contentsOf(workplace, cluster)).toEqual(before);
+  expect(lag?.consistency?.strong).toBeGreaterThan(0);
+  expect(lag?.regions.find(({ region }) => region === "europe-west3")?.staleReads.stale).toBeGreaterThan(0);
+  expect(new Set(lag?.staleGroups.map(({ keyPrefix }) => keyPrefix))).toEqual(new Set(['["cart"]']));
+
+  writeScenario(workplace, "kinds", { temporaryDatabase: true, workloads: KINDS.map(workloadOf) });
+  writeFileSync(join(workplace.directory, "handles.mjs"), HANDLES_SCRIPT);
+  await Promise.all(["kinds", "kinds", "handles"].map((name) => run(workplace, cluster, name)));
+  await useConsole(workplace, writeScenario(workplace, "long", { ...own, duration: "5m" }));
+  await workplace.json("failover", "--to", "europe-west3");
+  expect(await contentsOf(workplace, cluster)).toEqual(before);
+});
+
+test("application data: a run cleans up after Ctrl-C, and after a killed run", { tags: ["full"] }, async () => {
+  await using workplace = new Workplace();
+  const cluster = await startSmallCluster(workplace);
+  using kv = await open(cluster);
+  const before = await kv.listDatabases();
+  writeScenario(workplace, "long", { temporaryDatabase: true, duration: "5m", workloads: [workloadOf("kv")] });
+  for (const signal of ["SIGKILL", "SIGINT"] as const) {
+    const known = (await kv.listDatabases()).map(({ name }) => name);
+    const child = workplace.start("run", "long", "--cluster", cluster.cluster);
+    await expect
+      .poll(async () => (await kv.listDatabases()).some((it) => !known.includes(it.name) && it.records > 3), POLL)
+      .toBe(true);
+    child.kill(signal);
+    await once(child, "exit");
+  }
+  expect(await kv.listDatabases()).toEqual(before);
+});
+
+test("application data: a file without the setting warns and writes there, while the application is busy", {
+  tags: ["full"],
+}, async () => {
+  await using workplace = new Workplace();
+  const cluster = await startSmallCluster(workplace);
+  using kv = await open(cluster, { region: "us-east4" });
+  using far = await open(cluster, { region: "europe-west3" });
+  writeScenario(workplace, "released", { probes: PROBES, workloads: [workloadOf("kv")] });
+  expect((await run(workplace, cluster, "released")).stderr).not.toContain("temporaryDatabase");
+  await kv.enqueue("due");
+  let isRunning = true;
+  const running = run(workplace, cluster, "released").finally(() => {
+    isRunning = false;
+  });
+  while (isRunning) {
+    await Promise.all([kv.set(["app"], 1), far.get(["app"], { consistency: "eventual" })]);
+  }
+  expect((await running).stderr).toMatch(/holds \d+ records and 1 queued message.*temporaryDatabase: true/);
+  expect(new Set(await Array.fromAsync(kv.list({ prefix: [] }), ({ key }) => key[0]))).toEqual(
+    new Set(["app", "scenario"]),
+  );
+});
+
+test("application data: a restart keeps every key", { tags: ["full"] }, async () => {
+  await using workplace = new Workplace();
+  const up = () => workplace.json<UpDocument>("up", "--detach", "--topology", "us-east-1", "--data", "data");
+  const cluster = await up();
+  await seed(cluster);
+  const before = await contentsOf(workplace, cluster);
+  await workplace.json("down");
+  const restarted = await up();
+  expect(await contentsOf(workplace, restarted)).toEqual(before);
+});
+
+test("application data: a token that allows no temporary database is refused", { tags: ["full"] }, async () => {
+  await using cluster = await ProtectedCluster.start({ topology: TOPOLOGY });
+  const record = JSON.parse(readFileSync(cluster.path("ours.json"), "utf8"));
+  writeFileSync(cluster.path("limited.json"), JSON.stringify({ ...record, tokenFile: "limited.token" }));
+  for (const words of [
+    ["shop", "--database", ""],
+    ["reader", "--rights", "read,operate"],
+  ]) {
+    writeFileSync(
+      cluster.path("limited.token"),
+      (await cluster.json<{ token: string }>("token", "add", ...words)).token,
+    );
+    const { exitCode, stderr } = await cluster.workplace.run("run", "replication-lag", "--cluster", "limited.json");
+    expect(stderr).toMatch(/temporary database.*--rights read,write,operate/s);
+    expect(exitCode).not.toBe(0);
+  }
+  expect(await cluster.json("database", "list")).toEqual({ databases: [] });
+});
+
+test("application data: every built-in scenario and template leaves it unchanged", {
+  tags: ["full"],
+  timeout: 1_800_000,
+}, async () => {
+  await using workplace = new Workplace();
+  const cluster = await workplace.json<UpDocument>("up", "--detach");
+  await seed(cluster);
+  const before = await contentsOf(workplace, cluster);
+  const { scenarios } = await workplace.json<{ scenarios: { name: string; clocks: string[] }[] }>("scenario", "list");
+  const names = scenarios.filter(({ clocks }) => clocks.includes("live")).map(({ name }) => name);
+  for (const template of ["lag", "bank", "queue", "leader-crash", "read-your-writes", "failover"]) {
+    await workplace.json("scenario", "new", `my-${template}`, "--template", template);
+    names.push(`my-${template}`);
+  }
+  for (const name of names) {
+    const { stdout } = await workplace.run("run", name, "--cluster", cluster.cluster, "--json");
+    // Some need a cluster with other settings.
+    expect(stdout, name).toMatch(/"checks"|cannot be run on|invalid_config/);
+    expect(await contentsOf(workplace, cluster), name).toEqual(before);
+    // Refused if the scenario has not moved the primary region.
+    await workplace.run("failover", "--to", "us-east4");
+  }
+});
