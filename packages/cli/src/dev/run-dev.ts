@@ -96,21 +96,13 @@ export async function runDev(run: DevRun): Promise<number> {
   warnOfFileWatchers(record, directory, terminal);
   const findRoundTripTimes = await roundTripTimesOf(record);
   const source = new SourceFiles(directory);
-  const profiler = new Profiler({
-    command,
-    regions,
-    nowMs: Date.now,
-    findRoundTripTimes,
-    readSource: (file) => source.linesOf(file),
-  });
+  const readSource = source.linesOf.bind(source);
+  const profiler = new Profiler({ command, regions, nowMs: Date.now, findRoundTripTimes, readSource });
   profiler.subscribe((request) => terminal.request(request));
   const databases = new Databases(directory, (text) => terminal.note(text));
   const session = { command, region: regions[0] ?? "", memoryPrefix: databases.memoryPrefix, startedAtMs: Date.now() };
-  const roundTripTimes = timesToPrimary(
-    record,
-    [...selectRegions(topology, undefined), ...regions],
-    findRoundTripTimes,
-  );
+  const timedRegions = [...selectRegions(topology, undefined), ...regions];
+  const roundTripTimes = timesToPrimary(record, timedRegions, findRoundTripTimes);
   // The files of --out are redacted, which needs the requests even if they are not saved.
   const secrets = new Secrets({ requests: [], fetches: [] });
   const onRequest = out === undefined ? undefined : (request: SavedRequest) => secrets.learnRequest(request);
