@@ -110,3 +110,15 @@ test.for([
     expect(outages.map((outage) => [outage.atMs, outage.rtoMs])).toEqual(rtoMs.map((ms) => [1_000, ms]));
   },
 );
+
+test("outages: a failure that began before a slow success was acknowledged belongs to the same outage", () => {
+  const samples = [
+    { issuedAtMs: 0, endedAtMs: 500, code: "deadline_exceeded" },
+    { issuedAtMs: 1_100, endedAtMs: 1_730, code: null },
+    { issuedAtMs: 1_710, endedAtMs: 2_210, code: "deadline_exceeded" },
+    { issuedAtMs: 1_735, endedAtMs: 1_870, code: null },
+  ] as const;
+  expect(outagesFrom(samples, { region: "us-east4", events: [], faults: [] })).toMatchObject([
+    { atMs: 0, rtoMs: 1_870 },
+  ]);
+});

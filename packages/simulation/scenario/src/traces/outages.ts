@@ -98,8 +98,9 @@ export function eventsOf(measurements: readonly NodeMeasurements[], originAtMs: 
     .sort((a, b) => a.atMs - b.atMs);
 }
 
+/** From its acknowledgement: a write may have waited for most of that time, and the next outage would then overlap this one. */
 function isCalmAfter(samples: readonly AvailabilitySample[], index: number): boolean {
-  const untilMs = (samples[index]?.issuedAtMs ?? 0) + OUTAGE_CALM_MS;
+  const untilMs = (samples[index]?.endedAtMs ?? 0) + OUTAGE_CALM_MS;
   for (let i = index + 1; i < samples.length; i++) {
     const sample = samples[i];
     if (sample === undefined || sample.issuedAtMs > untilMs) {
