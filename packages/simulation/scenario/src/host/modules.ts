@@ -236,7 +236,7 @@ const loadStripped: LoadHookSync = (url, context, next) => {
     return next(url, context);
   }
   // Node keeps what it strips itself in its compile cache, which saves loading its compiler.
-  if (process.features.typescript && !url.includes("/node_modules/")) {
+  if (Reflect.get(process.features, "typescript") && !url.includes("/node_modules/")) {
     return { format: "module-typescript", source: readFileSync(new URL(url), "utf8"), shortCircuit: true };
   }
   // Suppresses Node's warning that this function is experimental; no other warning occurs during the call.
