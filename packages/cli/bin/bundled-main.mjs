@@ -5,13 +5,12 @@ import { pathToFileURL } from "node:url";
 import { cachedDataVersionTag } from "node:v8";
 import { setEnvironmentData } from "node:worker_threads";
 import { compileBundle } from "../../node/bin/run-bundle.mjs";
+import { canAddLoadHook } from "../../simulation/scenario/src/host/load-hooks.ts";
 
 /** The build defines this global. */
 const IS_CLONE = globalThis.kvorumNodeMajorMin === undefined;
 /** Module hooks, which mutants use, and debuggers need the source files. A preloaded module may have imported kvorum already. */
 const SOURCE_FLAGS = /--(?:import|require|loader|experimental-loader|inspect)/;
-/** In Node 22, a load hook rejects the CommonJS modules that tsx passes on. */
-const NODE_MAJOR_MIN = 24;
 /** After the others, and after help, the cache would lack most of the functions that a command runs. */
 const COMPLETE_EXIT_CODES = [0, 1];
 
@@ -28,7 +27,7 @@ export async function loadBundledMain(argv) {
   const hasWorkers = command === "sweep" || words.includes("--seeds");
   if (
     (hasWorkers ? !IS_CLONE : command === "sim") ||
-    Number.parseInt(process.versions.node, 10) < NODE_MAJOR_MIN ||
+    !canAddLoadHook() ||
     SOURCE_FLAGS.test(`${process.execArgv} ${process.env.NODE_OPTIONS}`)
   ) {
     return null;

@@ -69,6 +69,21 @@ test("code cache: a script's report is the same with none, a good, a damaged and
   expect(await run()).toEqual(first);
 });
 
+test("a compiler that fills its cache is not a wait of the script", async () => {
+  await using workplace = new Workplace();
+  vi.stubEnv("TMPDIR", workplace.directory);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  writeFileSync(
+    join(workplace.directory, "enum.ts"),
+    `import { defineScenario } from "kvorum/scenario";
+    enum Kind { A }
+    export const scenario = defineScenario({ name: "enum", duration: "1s" }, async (stage) => {
+      await (await stage.openClient("us-east4")).set([Kind.A], 1);
+    });`,
+  );
+  expect(await workplace.json("run", "enum.ts", "--on", "sim")).not.toHaveProperty("warnings");
+});
+
 test("code cache: a node that is stopped right after its start leaves one", { tags: ["full"] }, async () => {
   await using workplace = new Workplace();
   vi.stubEnv("NODE_COMPILE_CACHE", join(workplace.directory, "cache"));

@@ -10,6 +10,7 @@ import { isApplicationSite } from "@kvorum/sdk";
 import { outsideScript, scriptContext } from "./context.ts";
 import { KVORUM_SOURCES, QUERY, registerDenoHooks, requestSourceMap, requiredUrl } from "./deno-modules.ts";
 import { IMPORT_ITERATIONS } from "./limits.ts";
+import { canAddLoadHook } from "./load-hooks.ts";
 
 const IS_DENO = "deno" in process.versions;
 const KVORUM_MODULE = /^(?:npm:)?kvorum(?:@[^/]*)?(?=\/|$)/;
@@ -99,9 +100,10 @@ export async function addCompilerFor(thrown: unknown): Promise<boolean> {
   hasCompiler = true;
   hooks?.deregister();
   process.setSourceMapsEnabled(true);
-  (await importModule<typeof import("tsx/esm/api")>("tsx/esm/api")).register();
-  // No load hook: in Node 22 it would reject the CommonJS modules that tsx passes on.
-  hooks = module.registerHooks?.({ resolve });
+  await outsideScript(async () => (await importModule<typeof import("tsx/esm/api")>("tsx/esm/api")).register());
+  // What tsx does while it compiles, such as writing its cache, is not the script's work.
+  const load: LoadHookSync = (url, context, next) => outsideScript(() => next(url, context));
+  hooks = module.registerHooks?.({ resolve, ...(canAddLoadHook() && { load }) });
   return true;
 }
 
