@@ -213,7 +213,7 @@ const separateTracing: Rolldown.Plugin = {
 
 /**
  * The process of a datacenter as one script with its libraries, which its launcher compiles with a code cache. It also has
- * a copy of the installed libraries, whose many files would slow its start.
+ * a copy of the gRPC and histogram libraries, whose many files would slow its start.
  */
 const nodeProcess = defineConfig({
   name: "node-process",
@@ -223,7 +223,7 @@ const nodeProcess = defineConfig({
   format: "cjs",
   target: "node20",
   inputOptions: { transform: NODE20_TRANSFORM, checks: { bundlerTimings: false, eval: false } },
-  deps: { alwaysBundle: [/^(?:@grpc\/|grpc-|protobufjs|hdr-histogram-js|pino)/], onlyBundle: false },
+  deps: { alwaysBundle: [/^(?:@grpc\/|grpc-|protobufjs|hdr-histogram-js)/], onlyBundle: false },
   dts: false,
   outputOptions: { ...ONE_FILE, dynamicImportInCjs: false, strict: true },
   plugins: [
@@ -247,6 +247,8 @@ const simulationCommands = defineConfig({
   ...nodeProcess,
   name: "simulation-commands",
   entry: { "kvorum-simulation": "packages/cli/bin/simulation-entry.cjs" },
+  // Short local names keep the package within its size limit. Stack traces keep their lines and the names of functions.
+  minify: { compress: false, mangle: { toplevel: false, keepNames: true }, codegen: { removeWhitespace: false } },
   inputOptions: {
     transform: NODE20_TRANSFORM,
     resolve: PREFER_ES_MODULES,
