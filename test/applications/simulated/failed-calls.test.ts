@@ -121,7 +121,7 @@ test.each<[result: string, specimen: Handler, twin: Handler]>([
 ])("failed calls: %s has a specimen, and a repaired twin without it", async (result, specimen, twin) => {
   expect(await resultOf(specimen)).toMatchObject({
     result,
-    site: expect.stringMatching(/failed-calls\.simulation\.test\.ts:\d+$/),
+    site: expect.stringMatching(/failed-calls\.test\.ts:\d+$/),
   });
   expect(await resultOf(twin)).toMatchObject({ result: "no-effect" });
 });
