@@ -221,3 +221,10 @@ test("scenario new: --from models a profile's traffic without its data, and refu
   ]);
   expect(text).not.toContain("secret");
 });
+
+test.for(["load.cjs", "load.tsx"])("scenario files: %s is refused as a script, and not read as YAML", async (name) => {
+  await expect(loadScenarioFile(write(name, "exports.scenario = {};"))).rejects.toMatchObject({
+    code: "invalid_config",
+    message: expect.stringContaining("ends in one of .ts, .mts, .js, .mjs"),
+  });
+});

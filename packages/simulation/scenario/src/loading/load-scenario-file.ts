@@ -26,6 +26,9 @@ import { libraryNames, MODULE_SUFFIXES } from "./find-scenario.ts";
 import { importScript } from "./import-script.ts";
 import { readRateTable } from "./read-rate-table.ts";
 
+/** Every other file is read as YAML, whose syntax errors would not name the cause for these. */
+const UNSUPPORTED_SCRIPT_SUFFIXES: readonly string[] = [".cjs", ".cts", ".jsx", ".tsx"];
+
 export interface LoadedScenario {
   /** Absolute path. */
   readonly file: string;
@@ -50,6 +53,12 @@ export interface LoadedScenario {
  */
 export async function loadScenarioFile(file: string, mode: Cluster["mode"] = "sim"): Promise<LoadedScenario> {
   requireFile(file);
+  if (UNSUPPORTED_SCRIPT_SUFFIXES.includes(extname(file))) {
+    throw new KvorumError(
+      "invalid_config",
+      `${shownPath(file)} cannot be loaded: a script is an ES module whose name ends in one of ${MODULE_SUFFIXES.join(", ")}; rename it, or import it from such a script`,
+    );
+  }
   return MODULE_SUFFIXES.includes(extname(file))
     ? await loadModule(file, mode, tableReaderBeside(file))
     : loadYaml(file);
