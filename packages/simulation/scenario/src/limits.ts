@@ -32,7 +32,7 @@ export const ZIPF_TABLE_KEYS_MAX = 1_000_000;
 export const SCALE_MAX = 100_000;
 /** A run's samples are further apart, in proportion, from this duration on, in ms: so their number is bounded. */
 export const FULLY_SAMPLED_MS_MAX = 1_800_000;
-/** About the most operations per second that a real leader served in docs/reference/benchmark.md. */
+/** About the writes per second that a real leader serves with 64 in flight (docs/reference/benchmark.md). */
 export const PLAUSIBLE_OPERATIONS_PER_SECOND = 15_000;
 /** A CPU or a disk is saturated when it is busy for this share of at least this time, in ms. */
 export const MACHINE_SATURATION = { busyShare: 0.98, durationMsMin: 2_000 } as const;
