@@ -11,11 +11,17 @@ const MEMBERS = ["us-a", "us-b", "us-c", "eu-a", "eu-b", "asia-a", "asia-b"].map
 const AT_START = createInstantMs(0);
 const LATER = createInstantMs(BLANK_START_GRACE_MS);
 
-function startOf({ self = "us-a", isLeaseNeeded = true, mayBootstrap = true }): BlankStart {
-  const voters = MEMBERS.slice(0, 3).map((member) => member.datacenter);
+function startOf({
+  self = "us-a",
+  isLeaseNeeded = true,
+  mayBootstrap = true,
+  members = MEMBERS,
+  voterCount = 3,
+}): BlankStart {
+  const voters = members.slice(0, voterCount).map((member) => member.datacenter);
   return new BlankStart({
     self: parseDatacenterId(self),
-    members: MEMBERS,
+    members,
     voters,
     isLeaseNeeded,
     mayBootstrap: () => mayBootstrap,
@@ -97,4 +103,13 @@ test("blank start: the response to a claim that shows an existing cluster also r
     lastIndex: createLogIndex(17),
   });
   expect(start.outcome(AT_START)).toMatchObject({ kind: "existing", record: { promised: { epoch: 2 } } });
+});
+
+test.for([
+  ["half of the members", 4, 1],
+  ["half of the voters", 7, 4],
+] as const)("blank start: %s do not bootstrap a cluster, since the other half may have one", ([, members, voters]) => {
+  const start = startOf({ members: MEMBERS.slice(0, members), voterCount: voters });
+  answer(start, "us-b", 0);
+  expect(start.outcome(LATER)).toBeNull();
 });

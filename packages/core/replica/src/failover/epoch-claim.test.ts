@@ -3,11 +3,14 @@ import {
   createInstantMs,
   createLogIndex,
   type DatacenterId,
+  EPOCH_MAX,
   parseDatacenterId,
   parseRegion,
 } from "@kvorum/base";
 import type { Member } from "@kvorum/raft";
 import { expect, test } from "vitest";
+import { UNKNOWN_REGION } from "../cluster/placement.ts";
+import { canClaimSucceed } from "./claim-quorum.ts";
 import { EpochClaim, type EpochClaimOptions } from "./epoch-claim.ts";
 
 const CLAIM_ID = 5;
@@ -52,14 +55,14 @@ const seen = (claim: EpochClaim, datacenters: readonly string[], epoch = 0, now 
 const promise = (
   claim: EpochClaim,
   datacenter: string,
-  { epoch = 1, lastIndex = 10, logEpoch = 0, leaseRemainingMs = 0, now = 0 } = {},
+  { epoch = 1, lastIndex = 10, logEpoch = 0, leaseRemainingMs = 0, now = 0, claimId = CLAIM_ID } = {},
 ): void =>
   claim.promised(
     id(datacenter),
     {
       kind: "epoch_promise",
       epoch: createEpoch(epoch),
-      claimId: CLAIM_ID,
+      claimId,
       logEpoch: createEpoch(logEpoch),
       lastIndex: createLogIndex(lastIndex),
       leaseRemainingMs,
@@ -293,4 +296,92 @@ test("epoch claim: with the primary down, an epoch that could get no lease does 
     kind: "refused",
     message: expect.stringContaining("region lease"),
   });
+});
+
+/** A claim of epoch 1 that has every promise that it needs. */
+function promisedClaim(options: Partial<EpochClaimOptions> = {}): EpochClaim {
+  const claim = claimOf(options);
+  seen(claim, EU_AND_ASIA);
+  for (const datacenter of EU_AND_ASIA) {
+    promise(claim, datacenter);
+  }
+  return claim;
+}
+
+test.for<[string, Partial<EpochClaimOptions>]>([
+  ["is not a member", { self: member("eu-z") }],
+  ["may have granted a lease", { members: [...MEMBERS, { datacenter: id("added"), region: UNKNOWN_REGION }] }],
+  ["a new, empty cluster", { hasJoined: () => false }],
+])("epoch claim: it is refused with the reason: %s", ([reason, options]) => {
+  expect(promisedClaim(options).step(state(), at(0))).toEqual({
+    kind: "refused",
+    message: expect.stringContaining(reason),
+  });
+});
+
+test.for<[string, string, (claim: EpochClaim) => void]>([
+  ["the same members", "begin", (claim) => claim.checkMembers(MEMBERS)],
+  ["other members", "refused", (claim) => claim.checkMembers(MEMBERS.slice(1))],
+  ["the end of the region lease", "refused", (claim) => claim.checkLease(false)],
+  ["a late response to the probe", "begin", (claim) => seen(claim, ["asia-a"])],
+])("epoch claim: after %s, the next step is %s", ([, kind, learn]) => {
+  const claim = promisedClaim();
+  learn(claim);
+  expect(claim.step(state(10, 0, { epoch: 1, claimant: "eu-a" }), at(0)).kind).toBe(kind);
+});
+
+test("epoch claim: the responses to an earlier claim of the same epoch do not count", () => {
+  const probing = claimOf({ claimId: CLAIM_ID + 1 });
+  seen(probing, EU_AND_ASIA);
+  expect(probing.tick(at(0))[0]?.message.epoch).toBe(0);
+  const claiming = claimOf();
+  seen(claiming, EU_AND_ASIA);
+  promise(claiming, "eu-a", { claimId: CLAIM_ID - 1 });
+  expect(claiming.step(state(), at(0))).toEqual({ kind: "wait_for_promises", missing: EU_AND_ASIA });
+});
+
+test("epoch claim: it is aborted when a rival has begun the same epoch, or has a promise of a later one", () => {
+  const epoch = createEpoch(1);
+  expect(promisedClaim().step({ ...state(), record: { ...state().record, epoch } }, at(0)).kind).toBe("refused");
+  const claim = promisedClaim();
+  const refusal = { kind: "epoch_refused", lastIndex: createLogIndex(1), epoch, claimId: CLAIM_ID } as const;
+  claim.refused(id("us-a"), { ...refusal, promised: createEpoch(2) }, at(0));
+  expect(claim.step(state(), at(0)).kind).toBe("refused");
+});
+
+test("epoch claim: a majority of the region that owns the epoch's number must promise", () => {
+  const claim = claimOf();
+  seen(claim, EU_AND_ASIA);
+  for (const datacenter of ["eu-a", "eu-b", "us-a", "us-b", "us-c"]) {
+    promise(claim, datacenter);
+  }
+  expect(claim.step(state(), at(0))).toEqual({ kind: "wait_for_promises", missing: ["asia-a", "asia-b"] });
+});
+
+test("epoch claim: a longer log of an earlier epoch is not fetched", () => {
+  expect(promisedClaim().step(state(5, 1), at(0))).toMatchObject({ kind: "begin", forkIndex: 5 });
+});
+
+test.for([
+  [EPOCH_MAX - 1, "wait_for_promises"],
+  [EPOCH_MAX, "refused"],
+] as const)("epoch claim: after epoch %i, the next step is %s", ([highest, kind]) => {
+  const claim = claimOf({ isPrimaryDown: true });
+  seen(
+    claim,
+    MEMBERS.map(({ datacenter }) => datacenter),
+    highest,
+  );
+  expect(claim.step(state(), at(0)).kind).toBe(kind);
+});
+
+test.for([
+  [{}, EU_AND_ASIA, true],
+  [{ isLeaseNeeded: false }, EU_AND_ASIA, false],
+  [{ isPrimaryDown: true }, ["eu-a", "eu-b", "asia-a"], true],
+  [{ isPrimaryDown: true }, ["eu-a", "eu-b"], false],
+  [{ isPrimaryDown: true, isMajorityDown: true }, ["eu-a", "eu-b"], true],
+] as const)("epoch claim: with %j, the promises of %j suffice: %s", ([given, answered, expected]) => {
+  const terms = { self: member("eu-a"), members: MEMBERS, isPrimaryDown: false, isLeaseNeeded: true, ...given };
+  expect(canClaimSucceed(terms, new Set(answered.map(id)))).toBe(expected);
 });

@@ -47,3 +47,15 @@ test("lease promises: a lease longer than this datacenter assumes after a restar
   });
   expect(granter.leaseRemainingMs(addMs(START, 20_000))).toBe(0);
 });
+
+test("lease promises: neither a shorter grant nor an earlier fence takes back a promise", () => {
+  const now = createInstantMs(5000);
+  const epoch = createEpoch(2);
+  const granter = new LeasePromises({ durationMsMax: () => 1000, startedAtMs: createInstantMs(0), epoch });
+  const asked = { kind: "lease_request", epoch, requestId: 1, durationMs: 1000 } as const;
+  granter.answer(asked, now);
+  granter.answer({ ...asked, durationMs: 10 }, now);
+  expect(granter.leaseRemainingMs(now)).toBe(1000);
+  granter.fenceBefore(createEpoch(1));
+  expect(granter.answer({ ...asked, epoch: createEpoch(1) }, now).kind).toBe("refuse");
+});

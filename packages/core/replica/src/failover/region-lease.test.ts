@@ -125,3 +125,12 @@ test("region lease: adding a third region makes it required, and earlier grants 
   asked.changeMembers(members("us-a", "eu-a"));
   expect(asked.isNeeded).toBe(false);
 });
+
+test("region lease: a leader that is no longer a member does not count its own region", () => {
+  const asked = lease({ self: parseDatacenterId("removed") });
+  grantAll(asked, ["eu-a"], START);
+  expect(asked.isHeld(START)).toBe(false);
+  const later = asked.nextTickAtMs;
+  grantAll(asked, ["us-a"], later);
+  expect(asked.isHeld(later)).toBe(true);
+});

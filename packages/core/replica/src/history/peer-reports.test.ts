@@ -8,7 +8,7 @@ import {
 } from "@kvorum/base";
 import { checksumOf, createEntry } from "@kvorum/raft";
 import { expect, test } from "vitest";
-import { PEER_POLL } from "../limits.ts";
+import { HISTORY_SUMMARY_INTERVAL_MS, OTHER_HISTORY_SHOWN_MS, PEER_POLL } from "../limits.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { PeerMessage } from "../ports/peer-transport.ts";
 import { PeerReports } from "./peer-reports.ts";
@@ -17,6 +17,7 @@ import type { CommitPoint, ProcessReport } from "./process-report.ts";
 const [SELF, PEER] = [parseDatacenterId("self"), parseDatacenterId("peer")];
 const END = { lastIndex: createLogIndex(10), lastTerm: createTerm(2) };
 const HEARTBEAT = { kind: "heartbeat" } as PeerMessage;
+const PING: PeerMessage = { kind: "ping", pingId: 1 };
 
 function entryAt(index: number) {
   const position = { epoch: createEpoch(1), term: createTerm(2), index: createLogIndex(index) };
@@ -65,6 +66,9 @@ test.for([
   ["another term at a committed index", reportOf(6, { term: 1 }), ["forked"]],
   ["the same index and term with another checksum", reportOf(6, { checksum: 1 }), ["forked"]],
   ["a commit whose checksum the peer has compacted", reportOf(6, { checksum: null }), []],
+  ["another entry at the last committed index", reportOf(8, { checksum: 1 }), ["forked"]],
+  ["another entry on the branch of an earlier epoch", reportOf(6, { epoch: 0, term: 1 }), []],
+  ["a commit whose checksum is compacted here", reportOf(3), []],
   ["another term at this log's base", reportOf(3, { term: 1 }), ["forked"]],
   ["a commit that is compacted here", reportOf(2, { term: 1 }), []],
   ["another process under this name", reportOf(6, {}, { duplicates: [1] }), ["duplicate"]],
@@ -126,4 +130,58 @@ test.for([
   time.nowMs = nowMs;
   reports.calledByUnlisted(PEER, reportOf(11));
   expect(conflicts()).toEqual(expected);
+});
+
+test("PeerReports: an unlisted caller without a later commit does not count", () => {
+  const { reports, conflicts } = createReports();
+  reports.calledByUnlisted(PEER, reportOf(10, { checksum: 1 }));
+  expect(conflicts()).toEqual([]);
+});
+
+test("PeerReports: any message of the process at the peer's address updates its report", () => {
+  const { reports, conflicts } = createReports();
+  reports.answered(PEER, reportOf(6));
+  reports.admits(PEER, reportOf(11, {}, { sequence: 2 }), HEARTBEAT);
+  expect(conflicts()).toEqual(["ahead"]);
+});
+
+test("PeerReports: a peer that has reached only another process has not confirmed this one, unless it cannot tell", () => {
+  const { reports } = createReports();
+  reports.answered(PEER, reportOf(6, {}, { reached: [9] }));
+  expect(reports.hasConfirmed(PEER)).toBe(false);
+  reports.answered(PEER, undefined);
+  expect(reports.hasConfirmed(PEER)).toBe(true);
+});
+
+test("PeerReports: a conflict with this node's name or uncommitted entries does not concern another voter", () => {
+  const { reports } = createReports();
+  reports.answered(PEER, reportOf(9, { checksum: 1 }, { duplicates: [1] }));
+  expect(reports.conflictsOf(parseDatacenterId("candidate"), END)).toEqual([]);
+});
+
+test("PeerReports: a clone may ping, and the answer tells it that it is one", () => {
+  const { reports, time } = createReports();
+  const clone = reportOf(6, {}, { processId: 3 });
+  reports.admits(PEER, reportOf(6), HEARTBEAT);
+  reports.answered(PEER, reportOf(6), reports.nextPingId());
+  expect([reports.own, reports.duplicateCallers]).toMatchObject([{ reached: [2], duplicates: [] }, []]);
+  reports.admits(PEER, clone, HEARTBEAT);
+  const pingId = reports.nextPingId();
+  // A clone that keeps calling must not pass for a successor.
+  reports.admits(PEER, clone, HEARTBEAT);
+  reports.answered(PEER, reportOf(6), pingId);
+  expect([PING, HEARTBEAT].map((message) => reports.admits(PEER, clone, message))).toEqual([true, false]);
+  expect([reports.own?.duplicates, reports.duplicateCallers]).toEqual([[3], [PEER]]);
+  time.nowMs = OTHER_HISTORY_SHOWN_MS;
+  expect(reports.duplicateCallers).toEqual([]);
+});
+
+test("PeerReports: a new commit is reported for a ping, and otherwise after an interval", () => {
+  const { reports } = createReports();
+  reports.update(9, 0, createInstantMs(0));
+  expect(reports.own?.commit?.index).toBe(8);
+  reports.admits(PEER, reportOf(6), PING);
+  expect(reports.own?.commit?.index).toBe(9);
+  reports.update(10, 0, createInstantMs(HISTORY_SUMMARY_INTERVAL_MS));
+  expect(reports.own?.commit?.index).toBe(10);
 });

@@ -103,8 +103,7 @@ export class PeerReports {
 
   /** Whether a ping must show if a caller is the process at this peer's address. @param pingId counts only callers since that ping */
   hasUnverifiedCaller(peer: DatacenterId, pingId = 0): boolean {
-    const { callers } = this.#peerOf(peer);
-    return callers.size > 0 && Math.max(...callers.values()) >= pingId;
+    return Math.max(...this.#peerOf(peer).callers.values()) >= pingId;
   }
 
   findRegionLeaseMs(peer: DatacenterId): number | undefined {

@@ -43,3 +43,42 @@ test("Measurement: a write that ends with a successful read is mislabelled, and 
     recorded: [{ ...READ, code: "unreachable" }, READ],
   });
 });
+
+const FAILED = { code: "unreachable" } as const;
+const WRITE = { kind: "write", levelKind: "write" } as const;
+
+test.for<[string, Call["kind"], Partial<Call>[], string[]]>([
+  ["no calls", "write", [], ["measured write"]],
+  ["a list, by its method", "list", [{ kind: "list" }], ["measured list"]],
+  ["a list, by its consistency", "strongRead", [{ kind: "list" }], ["measured strongRead"]],
+  ["a transaction", "transaction", [{}, WRITE], ["measured transaction"]],
+  ["a read in another region", "strongRead", [{ region: parseRegion("eu-west-1") }], ["strongRead"]],
+  [
+    "a watch of a write in another region",
+    "watch",
+    [{ ...WRITE, region: parseRegion("eu-west-1") }],
+    ["measured watch"],
+  ],
+  ["a caught failure", "write", [{}, { ...WRITE, ...FAILED }], ["failed measured write"]],
+  ["a successful retry", "strongRead", [FAILED, {}], ["failed measured strongRead", "measured strongRead"]],
+  ["a caught failure of another kind", "transaction", [FAILED, WRITE], ["failed strongRead", "measured transaction"]],
+])("Measurement: what a function that returns records for %s", ([, kind, calls, expected]) => {
+  const recorded: string[] = [];
+  const ended = (call: Call) =>
+    recorded.push(`${call.code ? "failed " : ""}${call.isMeasured ? "measured " : ""}${call.kind}`);
+  const measurement = new Measurement({ region, kind, intendedAtMs: 0 }, { ended });
+  for (const call of calls) {
+    measurement.started();
+    measurement.ended({ ...READ, ...call });
+  }
+  measurement.end(2, null);
+  expect(recorded).toEqual(expected);
+});
+
+test("Measurement: after it is cancelled, only its calls count", () => {
+  const recorded: Call[] = [];
+  const measurement = new Measurement(READ, { ended: (call) => recorded.push(call) });
+  expect([measurement.cancel(), measurement.cancel()]).toEqual([true, false]);
+  measurement.ended(READ);
+  expect([measurement.end(2, null), recorded]).toEqual([null, [READ]]);
+});

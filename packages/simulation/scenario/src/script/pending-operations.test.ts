@@ -44,3 +44,17 @@ test("PendingOperations: after closing, an operation is not sent, and counts as 
   expect(pending.hasCutOff).toBe(true);
   expect(await hasResolved(pending.close())).toBe(true);
 });
+
+test("PendingOperations: a queue handler is active until the first check after its end, and none starts after closing", async () => {
+  const pending = new PendingOperations();
+  const observer = pending.recording({ needsFrames: false, roundTrip: (operation, _, send) => send(operation) });
+  const handler = Promise.withResolvers<void>();
+  const handled = observer.message?.({} as never, () => handler.promise);
+  expect([pending.takeHandlerActivity(), pending.takeHandlerActivity()]).toEqual([true, true]);
+  handler.resolve();
+  await handled;
+  expect([pending.takeHandlerActivity(), pending.takeHandlerActivity()]).toEqual([true, false]);
+  await pending.close();
+  void observer.message?.({} as never, () => handler.promise);
+  expect(pending.takeHandlerActivity()).toBe(false);
+});
