@@ -121,7 +121,8 @@ test("checks: only verified reads count, and a check without any is inconclusive
   const sums = (isMixed: boolean) =>
     run({}, async (stage) => {
       const kv = await stage.openClient(US);
-      await kv.atomic().sum(["sum"], 1n).set(["expiring"], 1, { expireIn: 1e6 }).set(["plain"], 1).commit();
+      await kv.atomic().sum(["sum"], 1n).set(["expiring"], 1, { expireIn: 1 }).set(["plain"], 1).commit();
+      await stage.until(5000);
       await Promise.all([kv.get(["sum"]), kv.get(["expiring"]), isMixed && kv.get(["plain"])]);
     });
   const [mixed, skipped] = [await sums(true), await sums(false)];

@@ -1,9 +1,11 @@
 // Records what SDK clients request and receive, for the consistency checkers. Scenarios, chaos runs and the simulator all use it.
 //
 // The checkers model keys of the default database that are set and deleted. A key is left out from the moment a client makes the
-// store compute its value (sum, min, max, expiry, an undelivered message); the commit itself is still recorded.
+// store compute its value (sum, min, max, an undelivered message); the commit itself is still recorded. A key with an expiry disappears
+// by the leader's clock, which no client knows. So its values are checked, but not its absence.
 import { type ClientId, compareBytes, crc32Of, type ErrorCode } from "@kvorum/base";
 import {
+  commitIdToText,
   createHistoryRecorder,
   type HistoryRecorder,
   type HistoryRecorderOptions,
@@ -67,6 +69,9 @@ export class ClientHistory {
   readonly #options: ClientHistoryOptions;
   readonly #recorder: HistoryRecorder;
   readonly #computedKeys = new Set<string>();
+  readonly #expiringKeys = new Set<string>();
+  /** The ids of the commits that have an unknown outcome, and a check that the history leaves out. */
+  readonly #withOmittedChecks = new Set<string>();
   /** The first keys that were written. A range read that omits one of them has seen it absent. */
   readonly #rangeKeys = new Map<string, Uint8Array>();
   #isDefaultDatabaseDropped = false;
@@ -81,6 +86,11 @@ export class ClientHistory {
   /** The reads that succeeded in a named database, which the history leaves out. */
   get readsOfOtherDatabases(): number {
     return this.#readsOfOtherDatabases;
+  }
+
+  /** For a commit with an unknown outcome: whether it may have failed a check that the history does not show. */
+  hasOmittedChecks(commitId: string): boolean {
+    return this.#withOmittedChecks.has(commitId);
   }
 
   /** @param open opens a client with this observer, on a connection of its own */
@@ -151,7 +161,11 @@ export class ClientHistory {
       key: keyToText(key),
       versionstamp: versionstamp && versionstampToHex(versionstamp),
     }));
-    const isModeled = ({ key }: { readonly key: string }): boolean => this.#isModeled(key, write.database);
+    const recordedChecks = checks.filter((check) => this.#isVerifiable(check, write.database));
+    // Any check may fail because its key is absent.
+    const isFailureVerifiable = (): boolean =>
+      checks.every(({ key }) => this.#isVerifiable({ key, versionstamp: null }, write.database));
+    const commitId = { clientId: client.clientId, sequence: ++client.commits };
     const mutations = this.mutationsOf(write);
     const open = this.#recorder.invoke({
       client: client.name,
@@ -159,15 +173,18 @@ export class ClientHistory {
       session: client.session,
       f: method !== "commit" && mutations.length === 1 ? "write" : "commit",
       mutations,
-      checks: checks.filter(isModeled),
-      commitId: { clientId: client.clientId, sequence: ++client.commits },
+      checks: recordedChecks,
+      commitId,
     });
     return (outcome) => {
       if (outcome.kind === "committed") {
         open.ok({ f: "commit", versionstamp: versionstampToHex(outcome.versionstamp) });
-      } else if (outcome.kind === "check_failed" && checks.every(isModeled)) {
+      } else if (outcome.kind === "check_failed" && isFailureVerifiable()) {
         open.fail({ failedChecks: outcome.failedChecks });
       } else if (outcome.kind === "failed" && UNKNOWN_OUTCOME_CODES.includes(outcome.code)) {
+        if (recordedChecks.length < checks.length) {
+          this.#withOmittedChecks.add(commitIdToText(commitId));
+        }
         open.info(outcome.code);
       } else {
         open.fail({ error: errorOf(outcome) });
@@ -202,7 +219,7 @@ export class ClientHistory {
         reads.push(...this.#observe(range, outcome.ranges[i] ?? []));
       }
       const provenance = { region, datacenter, incarnation, versionstamp: versionstampToHex(versionstamp), ageMs };
-      open.ok({ f: "read", reads: reads.filter(({ key }) => this.#isModeled(key, "")), provenance, servedAtNs });
+      open.ok({ f: "read", reads: reads.filter((read) => this.#isVerifiable(read, "")), provenance, servedAtNs });
     };
   }
 
@@ -231,8 +248,10 @@ export class ClientHistory {
 
   #learnKeys({ mutations, enqueues = [] }: AtomicWrite): void {
     for (const mutation of mutations) {
-      if (mutation.kind !== "delete" && (mutation.kind !== "set" || mutation.expireAtMs !== undefined)) {
+      if (mutation.kind !== "delete" && mutation.kind !== "set") {
         this.#computedKeys.add(keyToText(mutation.key));
+      } else if (mutation.kind === "set" && mutation.expireAtMs !== undefined) {
+        this.#expiringKeys.add(keyToText(mutation.key));
       } else if (this.#rangeKeys.size < HISTORY_RANGE_KEYS_MAX) {
         this.#rangeKeys.set(keyToText(mutation.key), mutation.key.slice());
       }
@@ -240,6 +259,13 @@ export class ClientHistory {
     for (const key of enqueues.flatMap(({ keysIfUndelivered }) => keysIfUndelivered)) {
       this.#computedKeys.add(keyToText(key));
     }
+  }
+
+  #isVerifiable(
+    { key, versionstamp }: Pick<KeyObservation, "key" | "versionstamp">,
+    database: string | undefined,
+  ): boolean {
+    return this.#isModeled(key, database) && (versionstamp !== null || !this.#expiringKeys.has(key));
   }
 
   #isModeled(key: string, database: string | undefined): boolean {

@@ -109,8 +109,11 @@ export class ConsistencyCheck {
 
   #resolve(operation: CompletedOperation, rejectedButLogged: Set<string>): CompletedOperation {
     const { commitId, completion, outcome, checks, process, error } = operation;
-    const versionstamp =
-      commitId === null || completion === null ? undefined : this.#timedOut.get(commitIdToText(commitId));
+    if (commitId === null || completion === null) {
+      return operation;
+    }
+    const id = commitIdToText(commitId);
+    const versionstamp = this.#timedOut.get(id);
     if (versionstamp == null) {
       return versionstamp === null ? { ...operation, outcome: "refused" } : operation;
     }
@@ -118,7 +121,8 @@ export class ConsistencyCheck {
       rejectedButLogged.add(`a commit of ${process} failed with ${error}, but the log has it at ${versionstamp}`);
     }
     // The log does not tell whether checks passed.
-    return outcome === "unknown" && checks.length === 0 ? { ...operation, outcome: "ok", versionstamp } : operation;
+    const hasChecks = checks.length > 0 || this.history.hasOmittedChecks(id);
+    return outcome === "unknown" && !hasChecks ? { ...operation, outcome: "ok", versionstamp } : operation;
   }
 
   /** Reads must not go backwards within one process. The adversary holds eventual reads behind the others. */
@@ -151,6 +155,6 @@ export function consistencyCheckOf(row: ConsistencyRow): Check {
     detail: first === undefined ? `${examined}${skipped}` : `${first.checker}: ${first.message}`,
   };
   return check.ok && reads === 0 && unverifiedReads > 0
-    ? leaveUnchecked(check, "no read could be verified, as with summed or expiring keys, or in a named database")
+    ? leaveUnchecked(check, "no read could be verified, as with summed or expired keys, or in a named database")
     : requireExamined(commits + reads, check);
 }
