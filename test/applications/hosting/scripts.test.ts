@@ -325,3 +325,26 @@ test("app.fetch names the line of a server that has no handler to call", async (
   });
   expect((await run(project)).failures.join()).toContain("app.ts:1 uses Deno.listen");
 });
+
+test.for([
+  [
+    "a loop for each connection",
+    "for await (const socket of listener) (async () => { for await (const event of Deno.serveHttp(socket)) await handle(event); })();",
+  ],
+  ["one loop for all requests", "for (;;) handle(await Deno.serveHttp(await listener.accept()).nextRequest());"],
+])("app.fetch reaches a server on Deno.serveHttp with %s, and each operation has its own calls", async ([, loop]) => {
+  const workloads = `workloads: [1, 3].map((writes) => work("write-" + writes, ASIA, (_, { app }) => app.fetch(new Request("http://app/" + writes)))),`;
+  using project = projectOn("deno", {
+    "app.ts": `const kv = await Deno.openKv();
+      const listener = Deno.listen({ hostname: "127.0.0.1", port: 1 });
+      async function handle({ request, respondWith }) {
+        for (let i = 0; i < Number(request.url.at(-1)); i++) await kv.set([i], i);
+        await respondWith(new Response(null, { status: 201 }));
+      }
+      (async () => { ${loop} })();`,
+    "load.ts": script(APPLICATION + workloads),
+  });
+  const { exitCode, stdout } = await kvorum(project, "run", "load.ts", "--on", "sim");
+  expect(stdout).toMatch(/^write-1 .* 22\d ms .* 0 +1\nwrite-3 .* 6[67]\d ms .* 0 +3$/m);
+  expect(exitCode).toBe(0);
+});

@@ -26,7 +26,7 @@ export interface Copy {
   /** The query in the URLs of its modules. */
   readonly query: string;
   readonly isStarting: boolean;
-  /** The last that it passed to Deno.serve. For another kind of server, it throws the reason why there is none. */
+  /** The last that it passed to Deno.serve. Otherwise it sends the request to the first listener of Deno.listen. */
   handler: ((request: Request, info: object) => Response | Promise<Response>) | undefined;
   /** For a promise that never resolves, such as a server's end. It resolves only if the start of the copy waits for it. */
   released(what: string): Promise<void>;

@@ -4,6 +4,7 @@ import process from "node:process";
 import { interceptCalls, replaceProperties } from "@kvorum/hook/host";
 import { type Copy, outsideScript, scriptContext } from "./context.ts";
 import { capturePlace } from "./describe-exception.ts";
+import { MemoryConnection, MemoryListener } from "./memory-listener.ts";
 
 const DENO_PORT_DEFAULT = 8000;
 
@@ -63,19 +64,23 @@ function patchServers(deno: object | undefined): void {
   for (const name of ["listen", "listenTls"]) {
     replace(deno, name, (copy, _, [options]) => {
       const place = capturePlace()() ?? "an unknown line";
-      copy.handler ??= () => {
-        throw new TypeError(
-          `app.fetch needs Deno.serve, but ${place} uses Deno.${name}; export the handler and call it`,
-        );
-      };
-      const done = copy.released(`Deno.${name}`).then(() => ({ done: true }));
+      const listener = new MemoryListener(
+        new TypeError(
+          `app.fetch found no handler: ${place} uses Deno.${name} without Deno.serveHttp, or awaits its loop at the top of a module; export the handler and call it`,
+        ),
+      );
+      copy.handler ??= (request) => listener.fetch(request);
+      const released = copy.released(`Deno.${name}`);
       return {
         ...idleListener(options),
-        accept: () => new Promise(() => {}),
-        [Symbol.asyncIterator]: () => ({ next: () => done }),
+        accept: () => listener.accept(),
+        [Symbol.asyncIterator]: () => listener.iterator(released),
       };
     });
   }
+  inScript(deno, "serveHttp", (_, { values: [socket], real }) =>
+    socket instanceof MemoryConnection ? socket : real(),
+  );
   replace(Server.prototype, "listen", (_, self, values) => {
     const server = self as Server;
     server.address = () => ({
