@@ -71,3 +71,11 @@ test("summarizeSeeds: the estimates of sampled runs keep their ranges", () => {
   expect(formatSeedRange(range)).toEqual(["100 ms ±5%", "100 ms ±5%", "11.4 min to 30.0 min"]);
   expect(summary.unbounded).toContainEqual({ region: "asia-southeast1", figure: "replicationLagMs.p99", seeds: [3] });
 });
+
+test("summarizeSeeds: among equal verdicts, lost writes are worse than lag", () => {
+  const lossy = {
+    ...reportOf(2),
+    durability: { ...SAMPLE_REPORT.durability, lost: SAMPLE_REPORT.durability.lost + 1 },
+  };
+  expect(summarizeSeeds([reportOf(1, { lagMs: 900 }), lossy]).worstSeed).toBe(2);
+});

@@ -46,7 +46,7 @@ export interface SeedSummary {
   readonly failed: readonly FailedSeed[];
   /** The seeds with inconclusive checks. */
   readonly inconclusive: readonly FailedSeed[];
-  /** The seed with the most failed checks, then inconclusive ones; ties go to the highest p99 replication lag in any region. */
+  /** The seed with the most failed checks, then inconclusive ones, then lost writes; ties go to the highest p99 replication lag in any region. */
   readonly worstSeed: number;
   readonly figures: readonly SeedRange[];
   /** Metrics that never ended under these seeds, or are known only from below. Their ranges cover the other seeds. */
@@ -79,7 +79,10 @@ export function summarizeSeeds(reports: readonly Report[]): SeedSummary {
   const failed = reports.filter((report) => !isReportOk(report));
   const worst = reports.toSorted(
     (a, b) =>
-      failuresOf(b) - failuresOf(a) || inconclusiveOf(b).length - inconclusiveOf(a).length || lagOf(b) - lagOf(a),
+      failuresOf(b) - failuresOf(a) ||
+      inconclusiveOf(b).length - inconclusiveOf(a).length ||
+      b.durability.lost - a.durability.lost ||
+      lagOf(b) - lagOf(a),
   )[0];
   // A count of outages says nothing about a scenario that never has one.
   const ofRun = RUN_METRICS.filter((name) => name !== "outages.count" || reports.some((it) => it.outages.length > 0));
