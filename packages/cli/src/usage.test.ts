@@ -84,6 +84,11 @@ test.each([
   ["rnu", "kvorum: unknown command 'rnu'; did you mean run? (see kvorum --help)"],
   ["start --detach", "kvorum: unknown command 'start'; did you mean up? (see kvorum --help)"],
   ["del [1]", "kvorum: unknown command 'del'; did you mean delete? (see kvorum --help)"],
+  ["dump", "kvorum: unknown command 'dump'; did you mean export? (see kvorum --help)"],
+  [
+    "logs",
+    "kvorum: unknown command 'logs'; a node logs to DATACENTER/node.log in its cluster's directory, or to its container's output (see kvorum --help)",
+  ],
   ["help stop", "kvorum: unknown command 'stop'; did you mean down? (see kvorum --help)"],
   ["get [user]", "kvorum: cannot read the key [user]: user has no quotes"],
   ["fault partion", "kvorum: unknown command 'partion'; did you mean partition? (see kvorum fault --help)"],

@@ -90,7 +90,7 @@ export async function measureLag(project: UserProject): Promise<void> {
   }
   let result = await project.run(command);
   if (project.environment.node === "20.19") {
-    expect(result).toEqual({ exitCode: 2, output: expect.stringContaining("needs Node 22 or newer") });
+    expect(result).toEqual({ exitCode: 2, output: expect.stringContaining("needs Node 22.18 or newer") });
     result = await project.run(command, { node: "24" });
   }
   expect(result.exitCode, result.output).toBe(0);

@@ -70,7 +70,7 @@ testOnNodes(NODES, "plain JavaScript has a store and a cluster", async (node, ma
 
 test("package: on Node 20 a scenario that is a program is refused, with the reason", async () => {
   const { exitCode, output } = await project.run(["npx", "kvorum", "scenario", "check", "play.ts"], await nodeOf("20"));
-  expect({ exitCode, output }).toEqual({ exitCode: 2, output: expect.stringContaining("needs Node 22 or newer") });
+  expect({ exitCode, output }).toEqual({ exitCode: 2, output: expect.stringContaining("needs Node 22.18 or newer") });
 });
 
 testOnNodes(

@@ -14,7 +14,13 @@ const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
   delete: ["del", "rm", "remove"],
   set: ["put"],
   list: ["ls", "scan", "keys"],
+  export: ["dump"],
+  failover: ["promote", "switchover"],
+  fault: ["partition", "kill", "heal"],
 };
+
+/** Other tools have such a command. */
+const LOG_WORDS: readonly string[] = ["log", "logs"];
 
 /** Values that begin like an option. Commander recognizes only negative numbers. */
 const NEGATIVE_VALUE = /^-(?:\d+n|Infinity|\d{6}-\S+Z)$/;
@@ -71,7 +77,8 @@ function prepare(command: Command, context: CliContext): void {
  */
 function unknownCommandOf(program: Command, [first = "", topic]: readonly string[]): KvorumError | null {
   const names = [...program.commands.map((command) => command.name()), "help"];
-  const name = first === "help" ? topic : commandForSynonym(first) && first;
+  const name =
+    first === "help" ? topic : commandForSynonym(first) !== undefined || LOG_WORDS.includes(first) ? first : undefined;
   return name === undefined || name.startsWith("-") || names.includes(name)
     ? null
     : new KvorumError("invalid_argument", `${describeUnknownCommand(name, names)} (see kvorum --help)`);
@@ -79,6 +86,9 @@ function unknownCommandOf(program: Command, [first = "", topic]: readonly string
 
 /** Suggests the one of `names` that was probably meant. A synonym of another command of kvorum gets its full name. */
 export function describeUnknownCommand(name: string, names: readonly string[]): string {
+  if (LOG_WORDS.includes(name)) {
+    return `unknown command '${name}'; a node logs to DATACENTER/node.log in its cluster's directory, or to its container's output`;
+  }
   const meant = commandForSynonym(name) ?? nearestName(name, names);
   const suggestion = meant === undefined ? "" : `; did you mean ${names.includes(meant) ? meant : `kvorum ${meant}`}?`;
   return `unknown command '${name}'${suggestion}`;

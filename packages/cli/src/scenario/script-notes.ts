@@ -13,7 +13,7 @@ export function notesOnScript(file: string): readonly string[] {
   const notes: string[] = [];
   if (module.registerHooks === undefined) {
     notes.push(
-      `running ${shown} needs Node 22 or newer, found ${process.version}; YAML scenarios work with this version`,
+      `running ${shown} needs Node 22.18 or newer, found ${process.version}; YAML scenarios work with this version`,
     );
   }
   // Setting "type": "module" would also satisfy tsc, but change how the project's own files are loaded.

@@ -77,7 +77,7 @@ export async function importCopy(load: (query: string) => Promise<unknown>): Pro
 export function registerModuleHooks(): void {
   if (module.registerHooks === undefined) {
     throw new Error(
-      `a TypeScript scenario needs Node 22 or newer, found ${process.version}; YAML scenarios work with this version`,
+      `a TypeScript scenario needs Node 22.18 or newer, found ${process.version}; YAML scenarios work with this version`,
     );
   }
   if (hooks === undefined) {
