@@ -410,6 +410,25 @@ test.for(["setup", "teardown"])("hooks: an assertion in the %s fails the run", a
   expect(report.functions?.[0]?.functionMs.count).toBe(name === "setup" ? 0 : 3);
 });
 
+test.for([
+  [10, true],
+  [Infinity, false],
+] as const)(
+  "hooks: after a chain of %d queue messages, the teardown sees finished work: %s",
+  async ([length, isFinished]) => {
+    let [handled, seen] = [0, 0];
+    const setup: ScenarioInput["setup"] = async (kv) => {
+      void kv.listenQueue(async () => void (++handled < length && (await kv.enqueue(0, { delay: 500 }))));
+      await kv.enqueue(0);
+    };
+    const teardown = () => {
+      seen = handled;
+    };
+    const { warnings = [] } = await run({ duration: "300ms", setup, teardown }, async () => {});
+    expect([seen === length, warnings.join().includes("still running")]).toEqual([isFinished, !isFinished]);
+  },
+);
+
 test("hooks: a sweep keeps them and the application", () => {
   const functions = { application: async () => {}, setup: () => {}, teardown: () => {} };
   const topology = mustExist(findPreset("deploy"), "deploy");

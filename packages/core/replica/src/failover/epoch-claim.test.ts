@@ -380,8 +380,21 @@ test.for([
   [{ isLeaseNeeded: false }, EU_AND_ASIA, false],
   [{ isPrimaryDown: true }, ["eu-a", "eu-b", "asia-a"], true],
   [{ isPrimaryDown: true }, ["eu-a", "eu-b"], false],
+  [{ isPrimaryDown: true, isMajorityDown: true }, ["eu-a"], false],
   [{ isPrimaryDown: true, isMajorityDown: true }, ["eu-a", "eu-b"], true],
 ] as const)("epoch claim: with %j, the promises of %j suffice: %s", ([given, answered, expected]) => {
   const terms = { self: member("eu-a"), members: MEMBERS, isPrimaryDown: false, isLeaseNeeded: true, ...given };
   expect(canClaimSucceed(terms, new Set(answered.map(id)))).toBe(expected);
+});
+
+test("epoch claim: with the primary down, a peer that answers the probe but never promises is awaited only once", () => {
+  const claim = claimOf({ isPrimaryDown: true });
+  seen(
+    claim,
+    MEMBERS.map(({ datacenter }) => datacenter),
+  );
+  for (const datacenter of EU_AND_ASIA) {
+    promise(claim, datacenter);
+  }
+  expect([1999, 2000].map((now) => claim.step(state(), at(now)).kind)).toEqual(["wait_for_promises", "begin"]);
 });

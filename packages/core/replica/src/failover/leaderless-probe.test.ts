@@ -75,9 +75,10 @@ test.for([
   expect(probe.removalSource).toBe(source);
 });
 
-test("leaderless probe: a voter by an uncommitted configuration is removed if the committed log differs", () => {
+test("leaderless probe: a voter by an uncommitted configuration is removed if the committed log differs, and does not add it", () => {
   const { probe, respond } = start({ configuration: AS_LEARNER });
   respond([entryAt(5), entryAt(6)]);
+  respond([entryAt(7, { term: 2, payload: encodeConfiguration(AS_VOTER) })]);
   expect(probe.isRemoved).toBe(false);
   respond([entryAt(7, { term: 2 })]);
   expect(probe.isRemoved).toBe(true);

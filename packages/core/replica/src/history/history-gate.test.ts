@@ -1,6 +1,6 @@
 import { createEpoch, createInstantMs, createLogIndex, parseDatacenterId } from "@kvorum/base";
 import type { HistoryOrigin, StateReader } from "@kvorum/kv";
-import { isSameHistory } from "@kvorum/kv";
+import { encodeOrigin, isSameHistory } from "@kvorum/kv";
 import { encodeConfiguration } from "@kvorum/raft";
 import { expect, test } from "vitest";
 import { OTHER_HISTORY_SHOWN_MS } from "../limits.ts";
@@ -73,6 +73,7 @@ test("history gate: a provisional cluster stops for the history of a member that
   const { node } = bootstrap();
   node.start().admits(FAR, OTHER, HEARTBEAT);
   expect(node.start().stoppedBy).toMatchObject({ datacenter: FAR, id: OTHER.id });
+  expect(node.start().status?.others).toMatchObject([{ id: OTHER.id }]);
 });
 
 test.for<[string, typeof FAR, History]>([
@@ -290,4 +291,18 @@ test.for<[string, "meetRefuser" | "meetUnconnected", Partial<History>, boolean]>
   const report = { datacenter: NEAR, processId: 2, sequence: 1, regionLeaseMs: 0, reached: [], duplicates: [], commit };
   gate[meet](NEAR, { ...WITH_SELF, ...theirs, report });
   expect(Number.isFinite(gate.reports.heardAtMs(NEAR))).toBe(isCounted);
+});
+
+test("history gate: the id of an unapplied first entry is proposed, and a joined one is kept for a new epoch", () => {
+  const node = createNode();
+  const gate = node.start();
+  const learn = () => gate.learn({ appliedIndex: 0 } as never, createInstantMs(0));
+  Object.assign(node.log, { base: { index: 0 }, entryAt: () => ({ index: 1, kind: "noop", payload: gate.newOrigin }) });
+  learn();
+  expect([gate.own, gate.joinedOrigin]).toEqual([null, undefined]);
+  node.log.lastIndex = 1;
+  learn();
+  expect([gate.own, gate.id]).toMatchObject([{ stage: "proposed", id: "000000000001" }, null]);
+  gate.admits(NEAR, OWN, ANSWER);
+  expect(gate.joinedOrigin).toEqual(encodeOrigin({ id: OWN.id, ancestors: [] }));
 });

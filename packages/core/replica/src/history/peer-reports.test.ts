@@ -4,6 +4,7 @@ import {
   createLogIndex,
   createTerm,
   createWallMs,
+  KvorumError,
   parseDatacenterId,
 } from "@kvorum/base";
 import { checksumOf, createEntry } from "@kvorum/raft";
@@ -37,7 +38,7 @@ function createReports() {
   const clock = { now: () => createInstantMs(time.nowMs) };
   const reports = new PeerReports({ self: SELF, processId: 1, log: log as unknown as LogStore, clock });
   reports.update(8, 0, clock.now());
-  return { reports, time, conflicts: () => reports.conflictsOf(SELF, END).map(({ kind }) => kind) };
+  return { reports, time, log, conflicts: () => reports.conflictsOf(SELF, END).map(({ kind }) => kind) };
 }
 
 function reportOf(index: number, commit: Partial<CommitPoint> = {}, given: Partial<ProcessReport> = {}): ProcessReport {
@@ -184,4 +185,20 @@ test("PeerReports: a new commit is reported for a ping, and otherwise after an i
   expect(reports.own?.commit?.index).toBe(9);
   reports.update(10, 0, createInstantMs(HISTORY_SUMMARY_INTERVAL_MS));
   expect(reports.own?.commit?.index).toBe(10);
+});
+
+test("PeerReports: a commit of this epoch, where this log has committed an entry of the previous one, is a fork", () => {
+  const { reports, log, conflicts } = createReports();
+  log.lineage.epoch = 2;
+  reports.answered(PEER, reportOf(6, { epoch: 2 }));
+  expect(conflicts()).toEqual(["forked"]);
+});
+
+test("PeerReports: a damaged entry is not reported as a commit", () => {
+  const { reports, log } = createReports();
+  log.entryAt = () => {
+    throw new KvorumError("data_corrupt", "a wrong checksum");
+  };
+  reports.logChanged(8);
+  expect(reports.own?.commit).toBeNull();
 });
