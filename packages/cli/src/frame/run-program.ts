@@ -77,8 +77,11 @@ function prepare(command: Command, context: CliContext): void {
  */
 function unknownCommandOf(program: Command, [first = "", topic]: readonly string[]): KvorumError | null {
   const names = [...program.commands.map((command) => command.name()), "help"];
-  const name =
-    first === "help" ? topic : commandForSynonym(first) !== undefined || LOG_WORDS.includes(first) ? first : undefined;
+  const hasAdvice = commandForSynonym(first) !== undefined || LOG_WORDS.includes(first);
+  if (first !== "help" && !hasAdvice) {
+    return null;
+  }
+  const name = first === "help" ? topic : first;
   return name === undefined || name.startsWith("-") || names.includes(name)
     ? null
     : new KvorumError("invalid_argument", `${describeUnknownCommand(name, names)} (see kvorum --help)`);
