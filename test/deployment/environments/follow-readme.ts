@@ -88,8 +88,11 @@ export async function measureLag(project: UserProject): Promise<void> {
       command = command.replace(`${from}`, `${to}`);
     }
   }
+  // A Deno project runs its scripts in Deno, whichever Node started the command.
+  const needsNewerNode = project.environment.node === "20.19" && project.environment.installer !== "deno";
+  expect(created.includes("needs Node 22.18 or newer"), created).toBe(needsNewerNode);
   let result = await project.run(command);
-  if (project.environment.node === "20.19") {
+  if (needsNewerNode) {
     expect(result).toEqual({ exitCode: 2, output: expect.stringContaining("needs Node 22.18 or newer") });
     result = await project.run(command, { node: "24" });
   }

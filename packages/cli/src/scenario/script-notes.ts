@@ -4,6 +4,7 @@ import module from "node:module";
 import { dirname, extname, join } from "node:path";
 import { shellWord } from "@kvorum/base";
 import { shownPath } from "@kvorum/scenario/loading";
+import { chooseRuntimes } from "@kvorum/supervisor/runtimes";
 
 /** One line each; none if the project is ready. */
 export function notesOnScript(file: string): readonly string[] {
@@ -11,7 +12,7 @@ export function notesOnScript(file: string): readonly string[] {
   const hasTsconfig = findUpwards(directory, "tsconfig.json") !== undefined;
   const shown = shownPath(file);
   const notes: string[] = [];
-  if (module.registerHooks === undefined) {
+  if (module.registerHooks === undefined && chooseRuntimes(file)[0] === "node") {
     notes.push(
       `running ${shown} needs Node 22.18 or newer, found ${process.version}; YAML scenarios work with this version`,
     );
