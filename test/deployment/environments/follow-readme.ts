@@ -88,8 +88,10 @@ export async function measureLag(project: UserProject): Promise<void> {
       command = command.replace(`${from}`, `${to}`);
     }
   }
-  // A Deno project runs its scripts in Deno, whichever Node started the command.
-  const needsNewerNode = project.environment.node === "20.19" && project.environment.installer !== "deno";
+  // A Deno project runs its scripts in Deno, whichever Node started the command. A workspace member here has only a package.json.
+  const { node, installer, layout } = project.environment;
+  const isDenoProject = installer === "deno" && layout === "standalone";
+  const needsNewerNode = node === "20.19" && !isDenoProject;
   expect(created.includes("needs Node 22.18 or newer"), created).toBe(needsNewerNode);
   let result = await project.run(command);
   if (needsNewerNode) {
