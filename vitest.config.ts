@@ -85,6 +85,8 @@ export default defineConfig({
           ...nativeModules,
           include: ["packages/**/src/**/*.test.ts", ...QUICK_OUTSIDE_PACKAGES],
           exclude: ["**/node_modules", SLOW_SIMULATED, SLOW_PROCESSES],
+          // A socket that does not exist, so that the containers of a developer's other projects cannot change a result.
+          env: { DOCKER_HOST: "unix:///nonexistent/docker.sock", DOCKER_CONTEXT: "" },
           ...largeHeap,
           ...sharedModules,
           testTimeout: quickTestTimeoutMs,
