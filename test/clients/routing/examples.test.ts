@@ -73,3 +73,25 @@ test("routing: a client that is idle between its calls pays only once for a cut-
     expect((await kv.get(["a"])).provenance.region).toBe("us-east4");
   }
 });
+
+test.each([300, 1_500])(
+  "routing: calls that a partition of %i ms drops are retried, and commit once",
+  async (forMs) => {
+    await using cluster = await createCluster("deploy");
+    const kv = cluster.client(SINGAPORE);
+    const calls: Promise<unknown>[] = [];
+    const callFor = async (durationMs: number): Promise<void> => {
+      for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += 100) {
+        calls.push(Promise.all([kv.get(["a"]), kv.atomic().sum(["a"], 1n).commit()]));
+        await cluster.advance(100);
+      }
+    };
+    await callFor(500);
+    cluster.partition(SINGAPORE);
+    await callFor(forMs);
+    cluster.heal();
+    await callFor(2_000);
+    await Promise.all(calls);
+    expect((await kv.get(["a"])).value).toMatchObject({ value: BigInt(calls.length) });
+  },
+);

@@ -11,6 +11,7 @@ interface AwaitedSession {
   readonly datacenter: string;
   readonly target: RemoteDatacenter;
   end(error: KvorumError, options: { readonly reachable: boolean }): void;
+  findOvertakerLatencyMs(pending: PendingOperation): number | undefined;
   forget(pending: PendingOperation, options: { readonly overdue: boolean }): void;
 }
 

@@ -384,6 +384,11 @@ export class RemoteSubmitter implements Submitter {
     const error = this.#router.findReasonToRetry(session.target, pending);
     if (error !== undefined) {
       session.end(error, { reachable: true });
+    } else if (isLost(pending, waitedMs)) {
+      session.forget(pending, { overdue: false });
+      pending.outcomeUnknown ||= changesData(pending.operation);
+      const lost = new KvorumError("unreachable", "the request or its response was lost");
+      this.#retry(pending, { datacenter: session.target.datacenter, error: lost });
     }
   }
 
@@ -427,6 +432,16 @@ export class RemoteSubmitter implements Submitter {
     pending.resolve(outcome);
     this.#admit();
   }
+}
+
+/**
+ * A node answers within the attempt's timeout. If it has not, although it answers later requests, a short partition has dropped a
+ * message. The session's liveness check does not notice that, because the stream is not silent.
+ */
+function isLost(pending: PendingOperation, waitedMs: number): boolean {
+  const latencyMs = pending.poll ? undefined : pending.session?.findOvertakerLatencyMs(pending);
+  const attemptMs = attemptMsOf(pending.deadlineAtMs - pending.sentAtMs);
+  return latencyMs !== undefined && waitedMs > attemptMs + latencyMs + LATE_MS;
 }
 
 /** The timeout of one attempt, for an operation with `leftMs` remaining. */

@@ -54,6 +54,8 @@ export class Session {
   /** Received and not yet delivered; held for at most the rest of the event loop iteration. */
   #secondPart: readonly OutcomeItem[] = [];
   #requestIdNext = 1;
+  /** The most recently sent request that has its response. */
+  readonly #answered = { requestId: 0, latencyMs: 0 };
   #ended = false;
   /** When the node was last heard from, or when the wait for it began. */
   #heardAtMs = 0;
@@ -92,6 +94,11 @@ export class Session {
     if (this.#unsent.length === 1) {
       this.#clock.callSoon(() => this.#flush());
     }
+  }
+
+  /** How long the response to a later request than `pending` took; undefined if none has arrived. */
+  findOvertakerLatencyMs({ requestId }: PendingOperation): number | undefined {
+    return this.#answered.requestId > requestId ? this.#answered.latencyMs : undefined;
   }
 
   /** Abandons an operation that is `overdue` or cancelled. A late response is ignored. */
@@ -208,6 +215,10 @@ export class Session {
     for (const { requestId, outcome } of outcomes) {
       const pending = this.#unanswered.get(requestId);
       if (pending !== undefined) {
+        if (requestId > this.#answered.requestId && !pending.poll) {
+          this.#answered.requestId = requestId;
+          this.#answered.latencyMs = this.#heardAtMs - pending.sentAtMs;
+        }
         this.#drop(pending);
         this.#handlers.onOutcome(pending, outcome);
       }
