@@ -51,6 +51,19 @@ test.each([
   expect(await namesAfterAnotherRun(cluster)).toEqual(areKept ? names : ["kvorum-run.mine"]);
 });
 
+test.each([
+  ["no owner", ["name"]],
+  ["an owner of its own", ["owner"]],
+])("temporary databases: a user's database with such a name and %s is kept", async (_, key) => {
+  await using cluster = await createSimCluster({ topology, seed: 1 });
+  const names = ["kvorum-console.202701021030.1", "kvorum-run.202701021030", "kvorum-run.202701021030.0"];
+  for (const database of names) {
+    using kv = await open(cluster, { database });
+    await kv.set(key, { name: "Ada" });
+  }
+  expect(await namesAfterAnotherRun(cluster)).toEqual(names);
+});
+
 test("temporary databases: those of another machine's run survive an outage of ten minutes", async () => {
   await using cluster = await createSimCluster({ topology, seed: 1 });
   await using databases = await acquire(cluster);

@@ -6,8 +6,9 @@ import { randomBytes } from "node:crypto";
 import { KvorumError } from "@kvorum/base";
 import type { Cluster, ClusterKv } from "@kvorum/cluster";
 import type { Operation, Outcome } from "@kvorum/kv";
-import { livenessOf, type ProcessIdentity, readProcessIdentity } from "@kvorum/runtime/platform";
+import { livenessOf, readProcessIdentity } from "@kvorum/runtime/platform";
 import type { KvObserver } from "@kvorum/sdk";
+import { z } from "zod";
 import { DATABASE_LEASE, OPERATION_TIMEOUT_MS } from "../limits.ts";
 import type { Isolation } from "../run/isolation-port.ts";
 
@@ -18,6 +19,12 @@ const ID_BYTES = 6;
 const TEMPORARY_NAME = /^(kvorum-(?:run|console)\.[0-9a-f]{12})(?:\.\d+)?$/;
 const OWNER_KEY = ["owner"];
 const LEASE_KEY = ["lease"];
+const ownerSchema = z.object({
+  bootId: z.string(),
+  pidScope: z.string(),
+  pid: z.number(),
+  startTicks: z.string().nullable(),
+});
 
 export class TemporaryDatabases implements Isolation, AsyncDisposable {
   readonly #cluster: Cluster;
@@ -151,19 +158,29 @@ export class TemporaryDatabases implements Isolation, AsyncDisposable {
     const groups = Map.groupBy(await kv.listDatabases(), ({ name }) => leaseDatabaseOf(name));
     for (const [leaseDatabase, databases] of groups) {
       if (leaseDatabase !== undefined && (await this.#isAbandoned(leaseDatabase))) {
-        await Promise.all(databases.map(({ name }) => kv.dropDatabase(name)));
+        // The owner record goes last, so that a later run can finish an interrupted removal.
+        const others = databases.filter(({ name }) => name !== leaseDatabase);
+        await Promise.all(others.map(({ name }) => kv.dropDatabase(name)));
+        await kv.dropDatabase(leaseDatabase);
       }
     }
   }
 
-  /** The lease decides only if the owner's process cannot be looked up. */
+  /**
+   * A user's database may have such a name too, so only an owner record proves that it is temporary. The lease decides only if the
+   * owner's process cannot be looked up.
+   */
   async #isAbandoned(leaseDatabase: string): Promise<boolean> {
     if (this.owns(leaseDatabase)) {
       return this.#disposed.signal.aborted;
     }
     using kv = await this.#open(leaseDatabase);
-    const [owner, lease] = await kv.getMany<[ProcessIdentity, true]>([OWNER_KEY, LEASE_KEY]);
-    const liveness = owner.value === null ? "unknown" : livenessOf(owner.value);
+    const [owner, lease] = await kv.getMany([OWNER_KEY, LEASE_KEY]);
+    const identity = ownerSchema.safeParse(owner.value).data;
+    if (identity === undefined) {
+      return false;
+    }
+    const liveness = livenessOf(identity);
     if (liveness !== "unknown" || lease.value !== null) {
       return liveness === "ended";
     }
