@@ -81,7 +81,7 @@ function isNodeOf(
   const directoryId = findDirectoryId(link);
   if (directoryId === undefined) {
     // The process is another user's, or has just begun to exit.
-    return commandLine.includes(paths.config);
+    return commandLine.includes(paths.log) || commandLine.includes(paths.config);
   }
   // Releases up to 0.5 pass no id.
   if (directoryId === findDirectoryId(paths.directory)) {

@@ -51,11 +51,20 @@ export async function startProcess(
   const environment = { ...threads, ...nodeEnvironment() };
   const stderr = openSync(paths.stderr, "w");
   // The paths in the configuration file are those of the original after a rename or a copy. A relative path also
-  // stays valid if the project is renamed while the node runs.
+  // stays valid if the project is renamed while the node runs, which matters for the files that a repair reads again.
+  // The log is opened only once. Its absolute path tells other commands where the process was started.
+  const fromNode = (path: string): string => relative(paths.directory, path);
   const flags = nodes.flatMap(({ datacenter }) => {
     const { config, data, log } = pathsOf(record, datacenter);
-    const files = ["--data-directory", relative(paths.directory, data), "--log-file", log];
-    return ["--and", "--config", config, "--cluster", record.id, ...files, "--faults-file", faultsFileOf(record)];
+    const files = [
+      "--data-directory",
+      fromNode(data),
+      "--log-file",
+      log,
+      "--faults-file",
+      fromNode(faultsFileOf(record)),
+    ];
+    return ["--and", "--config", fromNode(config), "--cluster", record.id, ...files];
   });
   const child = spawn(NODE_PARENT?.execPath ?? process.execPath, [NODE_PROGRAM, ...flags.slice(1)], {
     cwd: paths.directory,
