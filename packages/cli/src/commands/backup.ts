@@ -1,5 +1,5 @@
 // kvorum backup: writes the full state of one replica to a file.
-import { mkdirSync, statSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { join, sep } from "node:path";
 import { type WrittenBackup, writeBackup } from "@kvorum/backup";
 import { KvorumError } from "@kvorum/base";
@@ -16,7 +16,7 @@ import {
 import { createVersionstamp, versionstampToHex } from "@kvorum/keyspace";
 import type { StateChunk, StatePosition } from "@kvorum/protocol";
 import { tuneGarbageCollector } from "@kvorum/runtime";
-import { resolveOutputPath, STDOUT_PATH } from "@kvorum/runtime/files";
+import { findStats, resolveOutputPath, STDOUT_PATH } from "@kvorum/runtime/files";
 import type { Command } from "commander";
 import { embeddedOption, findStore, readStoreState, type StoreOptions } from "../data/embedded-store.ts";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -109,7 +109,7 @@ async function takeBackup(context: CliContext, { path, chunks, signal }: BackupJ
 
 /** A path that ends in a slash is a directory, created if missing. */
 function fileIn(path: string, position: StatePosition): string {
-  const stats = statSync(path, { throwIfNoEntry: false });
+  const stats = findStats(path);
   if (stats === undefined && path.endsWith(sep)) {
     mkdirSync(path, { recursive: true });
   }
@@ -121,7 +121,7 @@ function newFileIn(directory: string, { cluster, epoch, index }: StatePosition):
   const name = `${cluster}-${versionstampToHex(createVersionstamp({ epoch, index, position: 0 })).slice(0, -4)}`;
   for (let number = 1; ; number++) {
     const file = join(directory, `${name}${number === 1 ? "" : `_${number}`}.backup`);
-    if (statSync(file, { throwIfNoEntry: false }) === undefined) {
+    if (findStats(file) === undefined) {
       return file;
     }
   }
@@ -129,7 +129,7 @@ function newFileIn(directory: string, { cluster, epoch, index }: StatePosition):
 
 /** @throws KvorumError invalid_argument — there is a regular file of that name */
 function mustBeNew(file: string): string {
-  if (statSync(file, { throwIfNoEntry: false })?.isFile() === true) {
+  if (findStats(file)?.isFile() === true) {
     throw new KvorumError("invalid_argument", `${file} already exists: a backup never overwrites a file`);
   }
   return file;

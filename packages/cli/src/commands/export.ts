@@ -1,5 +1,4 @@
 // kvorum export: the records of a database as lines of JSON.
-import { statSync } from "node:fs";
 import {
   type ExportPosition,
   exportRecords,
@@ -11,6 +10,7 @@ import {
 import { counted, KvorumError, shellWord } from "@kvorum/base";
 import { tuneGarbageCollector } from "@kvorum/runtime";
 import {
+  findStats,
   isCompressedPath,
   type OutputFile,
   openOutputFile,
@@ -107,7 +107,7 @@ function assertTarget({ file, path }: TargetName, { json, resume }: ExportOption
   if (resume === true && isCompressedPath(path)) {
     throw new KvorumError("invalid_argument", `a compressed export cannot be resumed: export ${file} without --resume`);
   }
-  if (resume === true && statSync(resumedPathOf(path), { throwIfNoEntry: false })?.isFile() !== true) {
+  if (resume === true && findStats(resumedPathOf(path))?.isFile() !== true) {
     throw new KvorumError("invalid_argument", `nothing to resume: there is no ${file}, or it is not a regular file`);
   }
 }

@@ -1,11 +1,11 @@
 // kvorum import: records from lines of JSON, or from a SQLite file of Deno KV, into a database.
-import { createReadStream, statSync } from "node:fs";
+import { createReadStream } from "node:fs";
 import { resolve } from "node:path";
 import type { Readable } from "node:stream";
 import { assertDenoFile, importRecords } from "@kvorum/backup";
 import { counted, KvorumError } from "@kvorum/base";
 import { tuneGarbageCollector } from "@kvorum/runtime";
-import { STDIN_PATHS } from "@kvorum/runtime/files";
+import { findStats, STDIN_PATHS } from "@kvorum/runtime/files";
 import type { Command } from "commander";
 import { embeddedOption, type StoreOptions, withStoreOrCluster } from "../data/embedded-store.ts";
 import { denoInput, fileInput, type ImportInput, pipeInput } from "../data/import-input.ts";
@@ -104,7 +104,7 @@ function placeOf(context: CliContext, file: string, { fromDeno, resume }: Import
 
 /** @throws KvorumError invalid_argument — the path does not exist, or is a directory */
 function isFile(path: string, name: string): boolean {
-  const found = statSync(path, { throwIfNoEntry: false });
+  const found = findStats(path);
   if (found === undefined || found.isDirectory()) {
     throw new KvorumError(
       "invalid_argument",

@@ -1,5 +1,5 @@
 // `kvorum races` from start to end: choose what to search, show the progress, and report.
-import { existsSync, statSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { counted, KvorumError } from "@kvorum/base";
@@ -13,7 +13,7 @@ import {
   type SearchResult,
 } from "@kvorum/explore/reports";
 import type { Recording } from "@kvorum/hook/recording";
-import { requireOutputDirectory, writeOutputFile } from "@kvorum/runtime/files";
+import { findStats, requireOutputDirectory, writeOutputFile } from "@kvorum/runtime/files";
 import type { Runtime } from "@kvorum/supervisor/races";
 import {
   type Baseline,
@@ -167,7 +167,7 @@ export function createProgressListener(line: ProgressLine): (progress: RaceProgr
 /** Without a path both are searched: neither a new recording nor an old file may hide the other's races. */
 function findSources(directory: string, path: string | undefined): Sources {
   const fileAt = (name: string): string | undefined =>
-    statSync(resolve(directory, name), { throwIfNoEntry: false })?.isFile() ? resolve(directory, name) : undefined;
+    findStats(resolve(directory, name))?.isFile() ? resolve(directory, name) : undefined;
   const [recording, actions] =
     path === undefined
       ? [RECORDING_PATH, ACTIONS_PATH].map(fileAt)

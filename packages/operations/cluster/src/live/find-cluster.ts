@@ -1,9 +1,9 @@
 // Finds a command's target cluster: the one named with --cluster, else the newest running one that was started in this
 // directory or a parent.
 
-import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
+import { findStats } from "@kvorum/runtime/files";
 import type { ClusterRecord } from "./cluster-record.ts";
 import { COMPOSE_CLUSTER, readComposeCluster } from "./containers/compose-cluster.ts";
 import { hasComposeCluster } from "./containers/started-project.ts";
@@ -24,9 +24,7 @@ export function mustFindCluster(startDirectory: string, named: string | undefine
   }
   if (named !== undefined) {
     const path = resolve(startDirectory, named);
-    return statSync(path, { throwIfNoEntry: false })?.isFile() === true
-      ? readHostCluster(path)
-      : readClusterRecord(followDataLink(path));
+    return findStats(path)?.isFile() === true ? readHostCluster(path) : readClusterRecord(followDataLink(path));
   }
   const [newest] = findRunningClusters(startDirectory);
   if (newest === undefined && hasComposeCluster(startDirectory)) {

@@ -1,6 +1,7 @@
 export { AtomicFile, OWNER_ONLY_MODE, READABLE_MODE, writeFileAtomic, writeJsonAtomic } from "./atomic-file.ts";
 export { provideBuildTool } from "./build-tool.ts";
 export { assertBackup, assertReplaceable, assertText, FILE_BEGINNING_BYTES, isGzip } from "./file-kind.ts";
+export { findStats } from "./find-stats.ts";
 export { KVORUM_DIRECTORY } from "./kvorum-directory.ts";
 export { requireOutputDirectory } from "./output-directory.ts";
 export {

@@ -5,6 +5,7 @@
 // `close`: an unhandled error event would end the process.
 import {
   accessSync,
+  type BigIntStats,
   closeSync,
   constants,
   createWriteStream,
@@ -12,8 +13,6 @@ import {
   openSync,
   readSync,
   realpathSync,
-  type Stats,
-  statSync,
   writeFile,
 } from "node:fs";
 import { resolve, sep } from "node:path";
@@ -24,6 +23,7 @@ import { createGzip, gunzipSync, constants as zlib } from "node:zlib";
 import { codeOf, KvorumError } from "@kvorum/base";
 import { AtomicFile, OWNER_ONLY_MODE, READABLE_MODE } from "./atomic-file.ts";
 import { assertReplaceable, isGzip } from "./file-kind.ts";
+import { findStats } from "./find-stats.ts";
 import { noSuchPlace, writeFailure } from "./write-failure.ts";
 
 export interface OutputFile {
@@ -165,7 +165,7 @@ function openDestination(path: string, flags: "w" | "a", { isPrivate = false }: 
     return { sink: createStdoutSink(), file: null };
   }
   try {
-    const existing = statSync(path, { throwIfNoEntry: false });
+    const existing = findStats(path);
     if (existing?.isDirectory() === true || path.endsWith(sep)) {
       throw new KvorumError("invalid_argument", `nothing can be written to ${path}: it names a directory, not a file`);
     }
@@ -226,11 +226,11 @@ function readBeginning(path: string): Uint8Array {
 }
 
 /** A replaced file keeps its mode, but private data is never open to all users. */
-function modeOf(existing: Stats | undefined, isPrivate: boolean): number {
+function modeOf(existing: BigIntStats | undefined, isPrivate: boolean): number {
   if (existing === undefined) {
     return isPrivate ? OWNER_ONLY_MODE : READABLE_MODE;
   }
-  return existing.mode & (isPrivate ? 0o770 : 0o777);
+  return Number(existing.mode) & (isPrivate ? 0o770 : 0o777);
 }
 
 function partialPathOf(path: string): string {

@@ -1,9 +1,9 @@
 // Loads a YAML, TypeScript or JavaScript scenario file, with its topology.
-import { existsSync, statSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { basename, dirname, extname, relative, resolve } from "node:path";
 import { KvorumError, mustExist } from "@kvorum/base";
 import { type Cluster, loadTopology, topologyFilesIn } from "@kvorum/cluster";
-import { readTextFile } from "@kvorum/runtime/files";
+import { findStats, readTextFile } from "@kvorum/runtime/files";
 import {
   type ConfigProblem,
   checkTopology,
@@ -196,7 +196,7 @@ function isPlayed(value: unknown): value is PlayedScenario {
 }
 
 function requireFile(file: string): void {
-  const found = statSync(file, { throwIfNoEntry: false });
+  const found = findStats(file);
   if (found === undefined || found.isDirectory()) {
     const what =
       found === undefined ? `there is no scenario file ${shownPath(file)}` : `${shownPath(file)} is not a file`;
