@@ -4,7 +4,7 @@
 // It runs on the machine's own Node (20 or newer), before anything is installed, so it is plain JavaScript and imports
 // only Node's own modules. With nothing to do it says nothing. It is not an installer: npm does the work.
 import { spawn } from "node:child_process";
-import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { constants } from "node:os";
 import { basename, delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -42,6 +42,7 @@ const need = installNeeded();
 if (need !== null) {
   await install(need);
 }
+provideEntryPoints();
 const [command, ...commandArguments] = process.argv.slice(omitsDev ? 3 : 2);
 if (command !== undefined) {
   run(command, commandArguments);
@@ -104,6 +105,36 @@ function useSystemNode() {
     fail(
       `npm has no Node ${sourceNodeMajorMin} for this machine, and this is ${process.version}: install it from https://nodejs.org`,
     );
+  }
+}
+
+/**
+ * In the clone, `import "kvorum"` resolves to the build, which is skipped here. Until `npm run build` replaces them, these files
+ * load the sources. They list the exported names, because `export *` would load the sources before it could check the Node version.
+ */
+function provideEntryPoints() {
+  const built = join(root, "packages", "kvorum", "dist");
+  const sources = join(root, "packages", "kvorum", "src");
+  if (existsSync(join(built, "kvorum.js")) || !existsSync(sources)) {
+    return;
+  }
+  const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  const files = Object.values(exports).filter((file) => file.endsWith(".js"));
+  for (const name of files.map((file) => basename(file, ".js"))) {
+    const lists = readFileSync(join(sources, `${name}.ts`), "utf8").matchAll(/^export \{([^}]*)\}/gm);
+    const values = [...lists].flatMap(([, list]) => list.split(",")).filter((item) => /^\s*\w+\s*$/.test(item));
+    const text = `// Written by tools/setup.mjs, and replaced by the build.
+if (!process.versions.deno && Number.parseInt(process.versions.node, 10) < ${sourceNodeMajorMin}) {
+  throw new Error(\`on Node \${process.version}, a clone of kvorum must be built before it is imported. Run this once in the clone: npm run build\`);
+}
+export const { ${values.map((item) => item.trim()).join(", ")} } = await import("../src/${name}.ts");
+`;
+    try {
+      mkdirSync(built, { recursive: true });
+      writeFileSync(join(built, `${name}.js`), text);
+    } catch {
+      // The command still works in a read-only clone.
+    }
   }
 }
 

@@ -1,6 +1,6 @@
 // `npx` runs a project's `prepare` script before its own command. The project here has the real script, and stand-ins for the rest.
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -35,4 +35,30 @@ test("clone: packing builds, and fails without the build tools", () => {
   const tools = ["node_modules/.bin/tsdown", "node_modules/.bin/vite"];
   expect(createClone(["kvorum", ...tools])("pack").stdout).toContain(tools.map((tool) => `ran ${tool}\n`).join(""));
   expect(createClone(["kvorum"])("pack").stderr).toMatch(/tsdown: (?:command )?not found/);
+});
+
+test("clone: after the setup, a program imports kvorum, or is told how to build it", () => {
+  const directory = mkdtempSync(join(tmpdir(), "kvorum-clone-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  for (const file of ["package.json", "tools/setup.mjs"]) {
+    cpSync(join(REPOSITORY, file), join(directory, file));
+  }
+  for (const folder of ["node_modules", "packages/kvorum"]) {
+    mkdirSync(join(directory, folder), { recursive: true });
+  }
+  for (const lock of ["package-lock.json", "node_modules/.package-lock.json"]) {
+    writeFileSync(join(directory, lock), "{}");
+  }
+  symlinkSync(join(REPOSITORY, "packages/kvorum/src"), join(directory, "packages/kvorum/src"), "junction");
+  writeFileSync(
+    join(directory, "program.js"),
+    `import { openKv } from "kvorum";
+    using kv = await openKv(":memory:");
+    console.log((await kv.set(["user", 1], "Ada")).ok);`,
+  );
+  const node = (...words: string[]) => spawnSync(process.execPath, words, { cwd: directory, encoding: "utf8" });
+  expect(node("tools/setup.mjs", "--omit=dev")).toMatchObject({ status: 0, stderr: "" });
+  expect(node("program.js")).toMatchObject({ status: 0, stdout: "true\n" });
+  const older = 'data:text/javascript,Object.defineProperty(process.versions, "node", { value: "22.18.0" })';
+  expect(node("--import", older, "program.js").stderr).toMatch(/^Error: .*: npm run build$/m);
 });
