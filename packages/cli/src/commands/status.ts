@@ -53,7 +53,7 @@ export function createStatusCommand(context: CliContext): Command {
 
 async function status(context: CliContext, options: StatusOptions): Promise<CommandReport> {
   const record = mustFindCluster(context.directory, options.cluster);
-  const situation = await readSituation(record, options.cluster);
+  const situation = await readSituation(record, options.cluster, { waitsForSlow: true });
   const kvConnect = kvConnectUrlsOf(record, situation.status.leader);
   const isCompose = record.site instanceof ComposeSite;
   const needsMapping = isCompose && (await advertisesOtherAddresses(record, situation.status));

@@ -13,7 +13,7 @@ export function statusDocument(situation: Situation): object {
   };
 }
 
-/** Fields reported by the node are null if it is down. */
+/** Fields reported by the node are null if it did not answer. */
 function datacenterDocument({
   datacenter,
   region,
@@ -23,12 +23,14 @@ function datacenterDocument({
   lagEntries,
   learner,
   refusal,
+  isSlow = false,
 }: DatacenterStatus): unknown {
   return {
     datacenter,
     region,
     role: node?.role ?? null,
     up: node !== null,
+    slow: isSlow,
     lastIndex: node?.lastIndex ?? null,
     commitIndex: node?.commitIndex ?? null,
     appliedIndex: node?.appliedIndex ?? null,

@@ -31,9 +31,11 @@ export function formatStatus(situation: Situation, paint: Paint): string {
   const cutOff = silentRegions(situation);
   const rows = found.datacenters.map((datacenter) => formatRow(datacenter, found, cutOff, paint));
   const nodes = found.datacenters.flatMap(({ node }) => node ?? []);
-  const summary = `${formatLeaders(found, paint)} · term ${found.term} · epoch ${found.epoch} · primary region ${found.primaryRegion} · ${nodes.length} of ${rows.length} datacenters up`;
+  const summary = `${formatLeaders(found, paint)} · term ${found.term} · epoch ${found.epoch} · primary region ${found.primaryRegion} · ${formatCounts(found)}`;
   const notes = [
-    ...[...clusterAdvice(situation), ...formatChange(found)].map((note) => `${paint.warning(note)}\n`),
+    ...[...formatSlow(found), ...clusterAdvice(situation), ...formatChange(found)].map(
+      (note) => `${paint.warning(note)}\n`,
+    ),
     ...mergeProblems(nodeProblems(nodes, situation.clusterFlag)).map(
       ({ where, what, remedy }) => `${paint.warning(`${where}: ${what}`)}\n  ${paint.faint(remedy)}\n`,
     ),
@@ -52,7 +54,33 @@ function formatLeaders(status: ClusterStatus, paint: Paint): string {
   if (leaders.length > 1) {
     return paint.bad(`✗ ${leaders.length} leaders: ${leaders.join(", ")}`);
   }
+  if (status.leader === null && status.datacenters.some((it) => isTooSlow(it) && !it.learner)) {
+    return `leader ${paint.warning("unknown")}`;
+  }
   return `leader ${status.leader === null ? paint.bad("none") : paint.good(status.leader)}`;
+}
+
+function isTooSlow({ node, isSlow = false }: DatacenterStatus): boolean {
+  return isSlow && node === null;
+}
+
+function formatCounts({ datacenters }: ClusterStatus): string {
+  const up = datacenters.filter(({ node }) => node !== null).length;
+  const slow = datacenters.filter(isTooSlow).length;
+  if (slow === 0) {
+    return `${up} of ${datacenters.length} datacenters up`;
+  }
+  const counts = Object.entries({ up, slow, down: datacenters.length - up - slow }).filter(([, count]) => count > 0);
+  return `${counted(datacenters.length, "datacenter")}: ${counts.map(([state, count]) => `${count} ${state}`).join(", ")}`;
+}
+
+function formatSlow({ datacenters }: ClusterStatus): readonly string[] {
+  const names = datacenters.filter(({ isSlow }) => isSlow).map(({ datacenter }) => datacenter);
+  return names.length === 0
+    ? []
+    : [
+        `running, but slow to answer: ${names.join(", ")}; the machine may be overloaded, and clients may still be served`,
+      ];
 }
 
 function formatChange({ configuration: { voters, outgoing } }: ClusterStatus): readonly string[] {
@@ -110,14 +138,15 @@ function formatExposure(region: Region, exposures: readonly RpoExposure[], cutOf
 }
 
 function formatRow(
-  { datacenter, region, process, node, lagEntries, learner, refusal }: DatacenterStatus,
+  { datacenter, region, process, node, lagEntries, learner, refusal, isSlow }: DatacenterStatus,
   status: ClusterStatus,
   cutOff: readonly Region[],
   paint: Paint,
 ): readonly string[] {
   if (node === null) {
     const silence = refusal === undefined ? "silent" : "no access";
-    const state = process === "paused" ? paint.warning("paused") : paint.bad(process === "gone" ? "down" : silence);
+    const running = isSlow ? paint.warning("slow") : paint.bad(silence);
+    const state = { running, paused: paint.warning("paused"), gone: paint.bad("down") }[process];
     // A datacenter outside the configuration was removed, or is in the cluster file and has not been added yet.
     const nonVoter = status.configuration.learners.includes(datacenter) ? "learner" : "not a member,";
     return [datacenter, `${learner ? nonVoter : "voter"} ${state}`, "", "", "", "", "", ""];

@@ -10,7 +10,7 @@ import { formatLags, type LagsByDatacenter } from "./lag-table.ts";
 import { statusDocument } from "./status-document.ts";
 import { formatStatus } from "./status-text.ts";
 
-/** Runs until the signal aborts; an unresponsive node is shown as down, and polled again. */
+/** Runs until the signal aborts; a refresh does not wait for a slow node. */
 export async function watchStatus(
   context: CliContext,
   record: ClusterRecord,

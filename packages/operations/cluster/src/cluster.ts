@@ -108,6 +108,8 @@ export interface DatacenterStatus {
   readonly node: ClusterNodeStatus | null;
   /** Why a running node did not answer: a token or certificate was rejected. */
   readonly refusal?: string;
+  /** Its process is known to run, and took over a second to answer. With a null `node`, it did not answer in time. */
+  readonly isSlow?: boolean;
   /** Entries committed by the leader and not applied on this node; null if `node` is null. */
   readonly lagEntries: number | null;
   /** Holds a copy of the log without a vote; known from the others, also when the node is down. */

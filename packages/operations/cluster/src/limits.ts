@@ -45,6 +45,8 @@ export const LOCK_RENEWAL_MS = 500;
 export const ADMIN_TIMEOUT_MS = 5_000;
 /** A status call to a live node on this machine; a paused one must not hold up the table. */
 export const STATUS_TIMEOUT_MS = 1_000;
+/** How long `kvorum status` waits for a process that runs, in ms: a busy machine may not schedule it for seconds. */
+export const SLOW_STATUS_TIMEOUT_MS = 5_000;
 /** Timeout of the first status call to another host: DNS lookup, and intercontinental TCP and TLS handshakes. */
 export const HOST_DIAL_TIMEOUT_MS = 5_000;
 /** Default pause of a remote node, in ms: several elections, but short. */

@@ -64,6 +64,10 @@ export function withInjectedFaults(advice: readonly string[], situation: Situati
 export function writeAdvice(situation: Situation): readonly string[] | null {
   const region = situation.status.primaryRegion;
   const obstacle = obstacleTo({ region, isForecast: false }, situation);
+  // A slow voter may well be the leader.
+  if (obstacle?.kind === "voters_away" && obstacle.away.every(({ isSlow }) => isSlow)) {
+    return null;
+  }
   return obstacle && [describeObstacle(obstacle, region, situation), ...remedyFor(obstacle, situation)];
 }
 

@@ -1,6 +1,8 @@
 // The state of every datacenter of a cluster, asked from all nodes at once.
+import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { learnersOf, votersOf } from "@kvorum/wan";
 import type { ClusterStatus } from "../cluster.ts";
+import { SLOW_STATUS_TIMEOUT_MS } from "../limits.ts";
 import { type DatacenterAnswer, describeCluster } from "../operator/describe-cluster.ts";
 import { type LocatedNode, locateNodes } from "./call-nodes.ts";
 import { type Answered, ClusterConnections } from "./cluster-connections.ts";
@@ -16,7 +18,38 @@ export async function readClusterStatus(record: ClusterRecord): Promise<ClusterS
   return await readStatusOver(connections, record);
 }
 
-/** The same over existing connections, for polling. */
+/**
+ * The same for display: a datacenter whose process is known to run is slow if it does not answer in time, and not down.
+ * @param waitsForSlow asks the slow ones again, with a longer timeout
+ */
+export async function readStatusWithSlow(
+  record: ClusterRecord,
+  {
+    disconnected = [],
+    waitsForSlow,
+  }: { readonly disconnected?: readonly DatacenterId[] | undefined; readonly waitsForSlow: boolean },
+): Promise<ClusterStatus> {
+  using connections = new ClusterConnections(record);
+  const located = await locateNodes(record);
+  const slow = new Set<DatacenterId>();
+  const answers = await connections.askAll(async (connection, datacenter) => {
+    const { state, pid = null } = located.find(({ node }) => node.datacenter === datacenter) ?? {};
+    try {
+      return state === "running" ? await connections.statusOf(datacenter) : null;
+    } catch (error) {
+      // Without a pid, as on another host, a timeout may also mean that the node is down.
+      if (KvorumError.from(error).code !== "deadline_exceeded" || pid === null || disconnected.includes(datacenter)) {
+        throw error;
+      }
+      slow.add(datacenter);
+      return waitsForSlow ? await connection.getStatus(SLOW_STATUS_TIMEOUT_MS) : null;
+    }
+  });
+  const status = describeRecord(record, located, answers);
+  return { ...status, datacenters: status.datacenters.map((it) => ({ ...it, isSlow: slow.has(it.datacenter) })) };
+}
+
+/** Like readClusterStatus, over existing connections, for polling. */
 export async function readStatusOver(connections: ClusterConnections, record: ClusterRecord): Promise<ClusterStatus> {
   const located = await locateNodes(record);
   const running = located.filter(({ state }) => state === "running").map(({ node }) => node.datacenter);

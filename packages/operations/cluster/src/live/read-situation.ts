@@ -5,15 +5,20 @@ import { clusterFlagOf, type Situation } from "../diagnosis/situation.ts";
 import { linksFromStatus } from "../operator/reported-faults.ts";
 import { readWanSettings } from "./active-faults.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
-import { readClusterStatus } from "./cluster-status.ts";
+import { readStatusWithSlow } from "./cluster-status.ts";
 import { startCommandOf } from "./containers/compose-model.ts";
 import { ComposeSite } from "./containers/compose-site.ts";
 
 /** @param named the value of --cluster */
-export async function readSituation(known: ClusterRecord, named: string | undefined): Promise<Situation> {
+export async function readSituation(
+  known: ClusterRecord,
+  named: string | undefined,
+  { waitsForSlow = false }: { readonly waitsForSlow?: boolean } = {},
+): Promise<Situation> {
   const record = known.site.reread(known); // membership may have changed
   const disconnected = await record.site.findDisconnected?.(record);
-  return { ...situationOf(record, await readClusterStatus(record), named), disconnected };
+  const status = await readStatusWithSlow(record, { disconnected, waitsForSlow });
+  return { ...situationOf(record, status, named), disconnected };
 }
 
 export function situationOf(record: ClusterRecord, status: ClusterStatus, named: string | undefined): Situation {
