@@ -1,8 +1,15 @@
-// kvorum doctor: checks this machine and leftovers of earlier clusters, or diagnoses a running cluster.
-import { hasComposeCluster, mustFindCluster } from "@kvorum/cluster";
+// kvorum doctor: checks this machine and the clusters of this directory, or only a named cluster.
+import { KvorumError } from "@kvorum/base";
+import {
+  type ClusterRecord,
+  COMPOSE_CLUSTER,
+  findStartedClusters,
+  hasComposeCluster,
+  mustFindCluster,
+} from "@kvorum/cluster";
 import { clusterFindings, examineCluster, type Finding } from "@kvorum/cluster/doctor";
 import type { Command } from "commander";
-import { DOCTOR_CHECKS, tlsFileFindings } from "../doctor/checks.ts";
+import { DOCTOR_CHECKS, deletedNodeFindings, tlsFileFindings } from "../doctor/checks.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { CliCommand } from "../input/options.ts";
@@ -13,21 +20,37 @@ interface DoctorOptions extends OutputOptions {
   readonly cluster?: string;
 }
 
+interface CheckedCluster {
+  /** Its value for --cluster. */
+  readonly cluster: string;
+  readonly findings: readonly Finding[];
+}
+
 export function createDoctorCommand(context: CliContext): Command {
   return new CliCommand("doctor")
-    .description("check this machine's requirements, and look for orphaned clusters")
-    .option("--cluster <file>", "check a cluster instead: a JSON cluster file, a directory, or `compose`")
+    .description("check this machine and this directory's clusters, and look for orphaned ones")
+    .option("--cluster <file>", "check only this cluster: a JSON cluster file, a directory, or `compose`")
     .sharedOptions("json")
     .examples("kvorum doctor", "kvorum doctor --json", "kvorum doctor --cluster ours.json")
     .action((options: DoctorOptions) => runCommand(context, options, () => doctor(context, options)));
 }
 
 async function doctor(context: CliContext, { cluster }: DoctorOptions): Promise<CommandReport> {
-  const findings = cluster === undefined ? await checkMachine(context) : await checkCluster(context, cluster);
-  const ok = findings.every(({ verdict }) => verdict !== "bad");
+  const { directory, paint } = context;
+  const findings =
+    cluster === undefined
+      ? await checkMachine(context)
+      : await checkCluster(mustFindCluster(directory, cluster), cluster);
+  const clusters = cluster === undefined ? await checkOwnClusters(directory) : [];
+  const checks = [
+    ...findings,
+    ...clusters.flatMap(({ cluster, findings }) => findings.map((it) => ({ ...it, cluster }))),
+  ];
+  const ok = checks.every(({ verdict }) => verdict !== "bad");
+  const format = (some: readonly Finding[]): string => some.map((finding) => formatFinding(finding, paint)).join("");
   return {
-    document: { ok, checks: findings },
-    text: findings.map((finding) => formatFinding(finding, context.paint)).join(""),
+    document: { ok, checks },
+    text: [format(findings), ...clusters.map((it) => `cluster ${it.cluster}\n${format(it.findings)}`)].join("\n"),
     exitCode: ok ? 0 : 1,
   };
 }
@@ -37,15 +60,30 @@ async function checkMachine(context: CliContext): Promise<readonly Finding[]> {
   for (const check of DOCTOR_CHECKS) {
     findings.push(await check(context));
   }
-  if (hasComposeCluster(context.directory)) {
-    const remedy = "to check it: kvorum doctor --cluster compose";
-    findings.push({ name: "Compose cluster", verdict: "warning", detail: "found here, and not checked", remedy });
-  }
-  return [...findings, ...(await tlsFileFindings(context.directory, process.env))];
+  return [
+    ...findings,
+    ...deletedNodeFindings(context.directory),
+    ...(await tlsFileFindings(context.directory, process.env)),
+  ];
 }
 
-async function checkCluster({ directory }: CliContext, named: string): Promise<readonly Finding[]> {
-  return clusterFindings(await examineCluster(mustFindCluster(directory, named), { named, version: VERSION }));
+/** The remedies name their cluster, since a directory may have several. */
+async function checkOwnClusters(directory: string): Promise<readonly CheckedCluster[]> {
+  const names = findStartedClusters(directory).map((record) => record.directory);
+  const checked: CheckedCluster[] = [];
+  for (const cluster of hasComposeCluster(directory) ? [...names, COMPOSE_CLUSTER] : names) {
+    try {
+      checked.push({ cluster, findings: await checkCluster(mustFindCluster(directory, cluster), cluster) });
+    } catch (error) {
+      const { message: detail, remedy } = KvorumError.from(error);
+      checked.push({ cluster, findings: [{ name: "reachability", verdict: "bad", detail, remedy }] });
+    }
+  }
+  return checked;
+}
+
+async function checkCluster(record: ClusterRecord, named: string): Promise<readonly Finding[]> {
+  return clusterFindings(await examineCluster(record, { named, version: VERSION }));
 }
 
 function formatFinding({ name, verdict, detail, remedy }: Finding, paint: Paint): string {

@@ -6,8 +6,10 @@ import {
   type ClustersToStop,
   COMPOSE_CLUSTER,
   ComposeSite,
+  type DeletedNode,
   findClustersToStop,
   findComposeLeftover,
+  findDeletedNodes,
   findRunningClusters,
   hasComposeCluster,
   mustFindCluster,
@@ -16,6 +18,7 @@ import {
   runningDatacenters,
   type SkippedCluster,
   type StoppedCluster,
+  stopDeletedNode,
   temporaryStartDirectory,
 } from "@kvorum/cluster";
 import { type Command, Option } from "commander";
@@ -56,6 +59,11 @@ async function down(context: CliContext, options: DownOptions): Promise<CommandR
   const { ended, spared } = selectClusters(context, options);
   // An invalid Compose file must not keep processes from being stopped.
   const notes = options.all ? await findComposeLeftover(context.directory).catch(() => null) : null;
+  const deletedNodes = findDeletedNodes(context.directory).filter(({ isStartedHere }) => isStartedHere);
+  const endedNodes = options.all ? deletedNodes : [];
+  if (!dryRun) {
+    await Promise.all(endedNodes.map((node) => stopDeletedNode(context.directory, node)));
+  }
   const clusters: EndedCluster[] = [];
   for (const record of ended) {
     const outcome = dryRun ? { stopped: runningDatacenters(record), killed: [] } : await end(context, record, keep);
@@ -69,10 +77,11 @@ async function down(context: CliContext, options: DownOptions): Promise<CommandR
       ok: true,
       ...(dryRun ? { dryRun } : {}),
       clusters,
-      ...(options.all ? { spared, composeNotes: notes } : {}),
+      ...(options.all ? { spared, composeNotes: notes, deletedNodes: endedNodes.map(deletedNodeDocument) } : {}),
     },
     text: [
-      clusters.length === 0 ? formatNone(context, options) : formatEnded(clusters, dryRun),
+      clusters.length + deletedNodes.length === 0 ? formatNone(context, options) : formatEnded(clusters, dryRun),
+      ...deletedNodes.map((node) => formatDeletedNode(node, options)),
       notes === null ? "" : `${notes}, records of deleted containers, ${dryRun ? "would be removed" : "removed"}\n`,
       ...spared.map(formatSpared),
       ...(options.all || dryRun ? [] : findRunningClusters(context.directory).map(formatLeft)),
@@ -116,6 +125,17 @@ function formatEnded(ended: readonly EndedCluster[], dryRun: boolean): string {
     return `${stopped} ${datacenters}${force}; ${one.cluster} ${one.dataKept ? kept : removed}\n`;
   });
   return lines.join("");
+}
+
+function deletedNodeDocument({ pid, cluster, datacenters }: DeletedNode): object {
+  return { pid, cluster, datacenters };
+}
+
+function formatDeletedNode({ pid, cluster, datacenters }: DeletedNode, { all, dryRun }: DownOptions): string {
+  const node = `process ${pid} (${datacenters.join(", ")} of ${cluster}), whose directory was deleted`;
+  return all
+    ? `${dryRun ? "would stop" : "stopped"} ${node}\n`
+    : `still running: ${node}; to stop it: kvorum down --all\n`;
 }
 
 /** The user may have started two clusters. */

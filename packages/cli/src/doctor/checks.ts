@@ -6,7 +6,7 @@ import { freemem, totalmem } from "node:os";
 import { join, resolve } from "node:path";
 import { checkTlsFiles, peerName } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
-import { findFreePorts, findLeftovers, NODE_PROGRAM, temporaryStartDirectory } from "@kvorum/cluster";
+import { findDeletedNodes, findFreePorts, findLeftovers, NODE_PROGRAM, temporaryStartDirectory } from "@kvorum/cluster";
 import type { Finding } from "@kvorum/cluster/doctor";
 import { medianOf } from "@kvorum/measurements";
 import { findCoarseTimerTickMs } from "@kvorum/runtime";
@@ -128,6 +128,16 @@ async function checkLeftovers({ directory }: CliContext): Promise<Finding> {
     detail,
     remedy: leftovers.length === 0 ? null : "remove them with: kvorum down --all",
   };
+}
+
+/** Another project's nodes may hold the ports that this one wants, but do not make it fail. */
+export function deletedNodeFindings(directory: string): readonly Finding[] {
+  return findDeletedNodes(directory).map(({ pid, cluster, datacenters, isStartedHere }) => ({
+    name: "deleted directory",
+    verdict: isStartedHere ? "bad" : "warning",
+    detail: `process ${pid} still runs ${datacenters.join(", ")} of ${cluster}, and holds its ports`,
+    remedy: `its open files may be the last copy of the data, and are lost when it ends; to stop it: ${isStartedHere ? "kvorum down --all" : `kill ${pid}`}`,
+  }));
 }
 
 /** Docker is optional. */

@@ -96,7 +96,7 @@ export { advertisesOtherAddresses, mappedTargetOf } from "./live/containers/comp
 export { hasComposeCluster } from "./live/containers/started-project.ts";
 export { addDatacenter, removeDatacenter } from "./live/datacenter-commands.ts";
 export { LiveOperator } from "./live/failover/live-operator.ts";
-export { findRunningClusters, mustFindCluster } from "./live/find-cluster.ts";
+export { findRunningClusters, findStartedClusters, mustFindCluster } from "./live/find-cluster.ts";
 export { HOST_SITE } from "./live/hosts/host-site.ts";
 export { inspectQueue } from "./live/inspect-queue.ts";
 export { type KvConnectUrls, kvConnectUrlsOf } from "./live/kv-connect-urls.ts";
@@ -113,6 +113,7 @@ export {
 } from "./live/processes/clusters-to-stop.ts";
 export { followDataLink, linkDataDirectory } from "./live/processes/data-link.ts";
 export { pathsOf } from "./live/processes/datacenter-paths.ts";
+export { type DeletedNode, findDeletedNodes, stopDeletedNode } from "./live/processes/deleted-nodes.ts";
 export { findFreePorts } from "./live/processes/free-ports.ts";
 export { type LaunchedCluster, launchCluster } from "./live/processes/launch-cluster.ts";
 export { NODE_PROGRAM } from "./live/processes/node-process.ts";

@@ -8,7 +8,7 @@ import type { ClusterRecord } from "./cluster-record.ts";
 import { COMPOSE_CLUSTER, readComposeCluster } from "./containers/compose-cluster.ts";
 import { hasComposeCluster } from "./containers/started-project.ts";
 import { readHostCluster } from "./hosts/host-cluster.ts";
-import { isClusterAlive } from "./processes/cluster-processes.ts";
+import { isClusterAlive, isStopping } from "./processes/cluster-processes.ts";
 import { followDataLink } from "./processes/data-link.ts";
 import { readClusterRecord } from "./processes/process-site.ts";
 import { findClusters } from "./processes/started-clusters.ts";
@@ -49,4 +49,11 @@ export function mustFindCluster(startDirectory: string, named: string | undefine
 /** Process clusters started in this directory or a parent; commands default to the first. */
 export function findRunningClusters(startDirectory: string): readonly ClusterRecord[] {
   return findClusters(startDirectory).filter(isClusterAlive);
+}
+
+/** The running ones, and detached ones whose processes have all ended although no command has stopped them. */
+export function findStartedClusters(startDirectory: string): readonly ClusterRecord[] {
+  return findClusters(startDirectory).filter(
+    (record) => !isStopping(record) && (record.launcherPid === null || isClusterAlive(record)),
+  );
 }

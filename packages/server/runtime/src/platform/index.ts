@@ -8,7 +8,14 @@ export {
   signalByFile,
 } from "./control-files.ts";
 export { livenessOf, type ProcessIdentity, readProcessIdentity } from "./process-identity.ts";
-export { findProcessInfo, hasProcessTable, type ProcessInfo, signalProcess } from "./process-table.ts";
+export {
+  findProcessInfo,
+  hasDeletedDirectory,
+  hasProcessTable,
+  listOwnProcesses,
+  type ProcessInfo,
+  signalProcess,
+} from "./process-table.ts";
 export { formatExport } from "./shell-syntax.ts";
 export { syncDirectory } from "./sync-directory.ts";
 export { currentUserName } from "./user-name.ts";

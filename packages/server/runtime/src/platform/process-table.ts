@@ -1,4 +1,5 @@
 // What the operating system tells about another process. Without /proc that is only whether its pid is in use.
+import { readdirSync, statSync } from "node:fs";
 import { codeOf } from "@kvorum/base";
 import { readProc } from "./read-proc.ts";
 
@@ -21,6 +22,21 @@ const EXITING_FLAG = 0x4;
 
 export function hasProcessTable(): boolean {
   return readProc("self/stat") !== null;
+}
+
+/** The pids of this user's processes; empty without a process table. */
+export function listOwnProcesses(): readonly number[] {
+  const pids = hasProcessTable() ? readdirSync("/proc").map(Number).filter(Number.isInteger) : [];
+  return pids.filter((pid) => statSync(`/proc/${pid}`, { throwIfNoEntry: false })?.uid === process.getuid?.());
+}
+
+/** Whether the working directory of a process was deleted; false if that cannot be examined. */
+export function hasDeletedDirectory(pid: number): boolean {
+  try {
+    return statSync(`/proc/${pid}/cwd`).nlink === 0;
+  } catch {
+    return false;
+  }
 }
 
 /** Undefined if no such process runs. */

@@ -7,6 +7,7 @@ import { writeFileAtomic } from "@kvorum/runtime/files";
 import {
   type ControlSignal,
   findProcessInfo,
+  hasDeletedDirectory,
   hasProcessTable,
   isPausedByFile,
   signalByFile,
@@ -95,7 +96,7 @@ function isNodeOf(
     }
   }
   // A move to another file system is a copy whose original was deleted.
-  return hasId && statSync(link, { throwIfNoEntry: false })?.nlink === 0;
+  return hasId && hasDeletedDirectory(pid);
 }
 
 /** Whether any process of a cluster exists, paused ones included. */

@@ -63,6 +63,13 @@ export async function removePointers(startDirectory: string, id: string): Promis
   }
 }
 
+/** Whether a cluster with --data was started in exactly this directory, and not in the original of which it is a copy. */
+export function hasPointer(startDirectory: string, id: string): boolean {
+  return listsOf(startDirectory)
+    .map((list) => join(list, `${id}${POINTER_SUFFIX}`))
+    .some((file) => existsSync(file) && readPointer(file).start?.id === findDirectoryId(startDirectory));
+}
+
 /** Every cluster started in `startDirectory` or a parent, running or not; nearest directory first, then newest first. */
 export function findClusters(startDirectory: string): readonly ClusterRecord[] {
   return directoriesUpwards(startDirectory).flatMap((directory) => clustersIn(directory));
@@ -90,7 +97,7 @@ function recordsAt(directory: string): readonly ClusterRecord[] {
 
 /** A copy of a project has its pointers too. They lead to the copy's own data, and never to data outside it, which is the original's. */
 function followPointer(file: string, startDirectory: string): readonly ClusterRecord[] {
-  const { folder, start } = pointerSchema.parse(JSON.parse(readFileSync(file, "utf8")));
+  const { folder, start } = readPointer(file);
   const path = realpathSync(startDirectory);
   const findIn = (...directories: readonly string[]): readonly ClusterRecord[] =>
     directories
@@ -105,6 +112,10 @@ function followPointer(file: string, startDirectory: string): readonly ClusterRe
     return findIn(moved);
   }
   return start.id === findDirectoryId(path) ? findIn(folder, moved) : [];
+}
+
+function readPointer(file: string): z.infer<typeof pointerSchema> {
+  return pointerSchema.parse(JSON.parse(readFileSync(file, "utf8")));
 }
 
 function listsOf(startDirectory: string): readonly string[] {
