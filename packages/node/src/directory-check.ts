@@ -1,16 +1,13 @@
-// Notices that the data directory was deleted, moved or replaced. Writes to its open files still succeed then, but a restart would not
-// find them. The process keeps running, because those files may be the last copy of the data.
-import { closeSync, fstatSync, openSync, readdirSync, statSync } from "node:fs";
-import { join } from "node:path";
+// Notices that the data directory, or a file that is written in it, was deleted, moved or replaced. Writes to the open files still
+// succeed then, but a restart would not find them. The process keeps running, because those files may be the last copy of the data.
 import type { Replica } from "@kvorum/replica";
+import type { LmdbStores } from "@kvorum/storage";
 import type { Logger } from "pino";
 import { DIRECTORY_CHECK_INTERVAL_MS } from "./limits.ts";
 
-/** Any other error, such as a lack of file descriptors, says nothing about the directory. */
-const MISSING_CODES = ["ENOENT", "ENOTDIR", "ESTALE"];
-
 interface DirectoryCheckOptions {
   readonly dataDirectory: string;
+  readonly stores: Pick<LmdbStores, "isHeld" | "onLogFlushed">;
   readonly logger: Pick<Logger, "error">;
   readonly onFatal: (error: unknown) => void;
 }
@@ -19,21 +16,17 @@ type CheckedReplica = Pick<Replica, "directoryLost" | "stop">;
 
 export class DirectoryCheck implements Disposable {
   readonly #options: DirectoryCheckOptions;
-  readonly #logFiles: string;
-  /** Kept open, so that its inode number neither changes nor is reused. */
-  readonly #descriptor: number;
   #running: { readonly replica: CheckedReplica; readonly timer: NodeJS.Timeout } | null = null;
   #isLost = false;
 
-  /** Precondition: the stores are open. */
   constructor(options: DirectoryCheckOptions) {
     this.#options = options;
-    this.#logFiles = join(options.dataDirectory, "log", "files");
-    this.#descriptor = openSync(this.#logFiles, "r");
   }
 
+  /** A flush is checked before the replica learns of it, so that no write to a replaced file is acknowledged. */
   start(replica: CheckedReplica): void {
     this.#running = { replica, timer: setInterval(() => this.#check(), DIRECTORY_CHECK_INTERVAL_MS).unref() };
+    this.#options.stores.onLogFlushed(() => this.#check());
   }
 
   /** Handles the replica's fatal errors. A new log file or a checkpoint may fail for the missing directory before the next check. */
@@ -50,11 +43,10 @@ export class DirectoryCheck implements Disposable {
   [Symbol.dispose](): void {
     clearInterval(this.#running?.timer);
     this.#running = null;
-    closeSync(this.#descriptor);
   }
 
   #check(): void {
-    if (this.#running !== null && !this.#isLost && this.#isLogMissing()) {
+    if (this.#running !== null && !this.#isLost && !this.#isInPlace()) {
       const { logger, dataDirectory } = this.#options;
       this.#isLost = true;
       logger.error({ dataDirectory, remedy: "run kvorum doctor before you stop this node" }, "data_directory_lost");
@@ -62,13 +54,11 @@ export class DirectoryCheck implements Disposable {
     }
   }
 
-  #isLogMissing(): boolean {
+  #isInPlace(): boolean {
     try {
-      const found = statSync(this.#logFiles, { bigint: true });
-      const opened = fstatSync(this.#descriptor, { bigint: true });
-      return found.ino !== opened.ino || !readdirSync(this.#logFiles).some((name) => name.endsWith(".log"));
-    } catch (error) {
-      return MISSING_CODES.includes((error as NodeJS.ErrnoException).code ?? "");
+      return this.#options.stores.isHeld();
+    } catch {
+      return true; // An error such as a missing permission says nothing about the files, which are open.
     }
   }
 }

@@ -36,8 +36,10 @@ export interface LmdbStores extends Stores {
    * was rolled back to its checkpoint or emptied, and the rest must be replayed from the log.
    */
   readonly stateOrigin: StateOrigin;
-  /** False once the stores are closed, or their directory was deleted, moved or replaced. */
+  /** False once the stores are closed, or their directory or a file that they write was deleted, moved or replaced. */
   isHeld(): boolean;
+  /** Sets the function that is called after each flush of the log, before the append resolves. */
+  onLogFlushed(listener: () => void): void;
   /**
    * Like `close`, but the directory is flushed and released when the call returns. Work in flight is abandoned.
    * Precondition: the replica has no peers, and so saves no branch or history and receives no state.
@@ -57,7 +59,11 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
   try {
     let chosenFlush = options.sharesProcess ? flushOnThread : createQuickFlush({ hasPeers: options.isAlone !== true });
     const { flushDelay = new FlushDelay() } = options;
-    const flush: Flush = (descriptor) => flushDelay.before(() => chosenFlush(descriptor));
+    let onFlushed = (): void => undefined;
+    const onLogFlushed = (listener: () => void): void => {
+      onFlushed = listener;
+    };
+    const flush: Flush = (descriptor) => flushDelay.before(() => chosenFlush(descriptor)).then(onFlushed);
     const onClosing = (): void => {
       flushDelay.remove();
       chosenFlush = async (descriptor) => fdatasyncSync(descriptor);
@@ -67,17 +73,19 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
       await openLog(directory.logDirectory, directory.refuseEarlierReleases, flush, {
         capacity,
         assertHeld: directory.assertHeld,
+        trackLogFile: directory.trackLogFile,
       }),
       (store) => store.close(),
     );
     // Before the state gets a file (data-directory.ts).
     await syncDirectory(directory.logDirectory);
     const state = opened.adopt(await LmdbStateStore.open(directory.state, capacity), (store) => store.close());
+    directory.state.trackStateFile();
     const branches = opened.adopt(await LmdbBranchStore.open(directory.branchDirectory, capacity), (store) =>
       store.close(),
     );
     const history = await HistoryFile.open(options.directory);
-    return joinStores(directory, { log, state, branches, history }, onClosing);
+    return { ...joinStores(directory, { log, state, branches, history }, onClosing), onLogFlushed };
   } catch (error) {
     await opened.disposeAsync();
     directory.releaseUnchanged();
@@ -93,7 +101,11 @@ interface OpenStores {
 }
 
 /** Closing uses no thread: Deno's close() returns nothing to await, and its test runner reports operations that outlast a test. */
-function joinStores(directory: DataDirectory, stores: OpenStores, onClosing: () => void): LmdbStores {
+function joinStores(
+  directory: DataDirectory,
+  stores: OpenStores,
+  onClosing: () => void,
+): Omit<LmdbStores, "onLogFlushed"> {
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => {
     onClosing();

@@ -16,6 +16,7 @@ import { KvorumError } from "@kvorum/base";
 import { isThisBoot, syncDirectory } from "@kvorum/runtime/platform";
 import { Ballast } from "../disk/ballast.ts";
 import { diskErrorFrom } from "../disk/disk-error.ts";
+import { trackFile } from "../disk/file-id.ts";
 import type { AssertHeld } from "../disk/synced-file.ts";
 import { diskSpaceOf } from "../disk/volume.ts";
 import { BALLAST_STEP_BYTES } from "../limits.ts";
@@ -31,9 +32,12 @@ export interface DataDirectory {
   readonly branchDirectory: string;
   /** Resolves once releases that predate the current log format would refuse to open the directory. */
   readonly refuseEarlierReleases: () => Promise<void>;
-  readonly isHeld: DirectoryLock["isHeld"];
+  /** False after the release, and once the directory or a file that is written in it was deleted, moved or replaced. */
+  readonly isHeld: () => boolean;
+  /** Names the file that the log is appended to from now on. */
+  readonly trackLogFile: (path: string) => void;
   readonly assertHeld: AssertHeld;
-  /** Releases the directory as cleanly closed, after the state was flushed. */
+  /** Releases the directory as cleanly closed, after the state was flushed. If its files were replaced, it is distrusted. */
   release(): void;
   /** Releases the directory in its original state, if its stores could not be opened or flushed. */
   releaseUnchanged(): void;
@@ -83,21 +87,27 @@ async function prepareDirectory(
   }
   const logDirectory = join(directory, "log");
   await checkNoFileMissing(directory, logDirectory);
+  const written = { log: (): boolean => true, state: (): boolean => true };
+  const isHeld = (): boolean => lock.isHeld() && written.log() && written.state();
   const assertHeld = (): void => {
-    if (!lock.isHeld()) {
+    if (!isHeld()) {
       throw new KvorumError("disk_failed", `write in ${directory}: it was closed, deleted, moved or replaced`);
     }
   };
   const state = await StateDirectories.open(directory, lastEndOf(lock), isStateIntact, assertHeld);
+  written.state = () => state.isStateFileInPlace();
   await syncDirectory(directory);
   return {
     logDirectory,
     state,
     branchDirectory: join(directory, "branches"),
     refuseEarlierReleases: () => writeIdentity(directory, identity),
-    isHeld: lock.isHeld,
+    isHeld,
+    trackLogFile: (path) => {
+      written.log = trackFile(path);
+    },
     assertHeld,
-    release: () => releaseAfter(lock.markClean, lock),
+    release: () => releaseAfter(() => (isHeld() ? lock.markClean() : lock.distrust()), lock),
     releaseUnchanged: () => releaseAfter(lock.restoreRecord, lock),
     distrust: () => releaseAfter(lock.distrust, lock),
   };

@@ -1,11 +1,12 @@
 // One process per data directory. The kernel lock (kernel-lock.ts) excludes others. The file `lock` records which
 // process has the directory open, and in which boot. If it still exists at the next start, the last shutdown was
 // unclean, or the directory is a copy of an open one.
-import { readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { readdirSync, rmSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { codeOf, KvorumError } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
+import { findFileId } from "../disk/file-id.ts";
 import { isRunning, NO_PROCESS, ownProcessIdentity, type ProcessIdentity } from "../disk/process-identity.ts";
 import { LOCK_POLL_INTERVAL_MS, LOCK_WAIT_MS } from "../limits.ts";
 import { findLockHolder, lockFileIn, tryKernelLock } from "./kernel-lock.ts";
@@ -36,22 +37,19 @@ interface LockMark extends ProcessIdentity {
 /** Waits up to LOCK_WAIT_MS for the holder to end. @throws KvorumError data_locked */
 export async function acquireDirectoryLock(directory: string): Promise<DirectoryLock> {
   const path = join(directory, "lock");
-  const release = await waitForKernelLock(directory, path);
+  const lock = await waitForKernelLock(directory, path);
   // Read after the attempt: the previous holder may have ended, or a contender may have won, in the meantime.
   const abandonedBy = await readMark(path);
-  if (release === null) {
+  if (lock === null) {
     throw lockedBy(path, abandonedBy);
   }
-  const lockFile = lockFileIn(directory);
-  let heldId: string | undefined;
-  const isHeld = (): boolean => heldId !== undefined && findFileId(lockFile) === heldId;
+  const { isHeld, release } = lock;
   const record = (mark: LockMark | undefined): void => {
     if (isHeld()) {
       writeMark(path, mark);
     }
   };
   try {
-    heldId = findFileId(lockFile);
     record({ ...ownProcessIdentity(), hasKernelLock: true, directoryId: findFileId(directory) });
   } catch (error) {
     release();
@@ -63,10 +61,7 @@ export async function acquireDirectoryLock(directory: string): Promise<Directory
     markClean: () => record(undefined),
     restoreRecord: () => record(abandonedBy),
     distrust: () => record({ pid: NO_PROCESS, startTicks: null, bootId: null }),
-    release: () => {
-      heldId = undefined;
-      release();
-    },
+    release,
   };
 }
 
@@ -87,9 +82,9 @@ async function waitForKernelLock(directory: string, markPath: string): ReturnTyp
   const deadlineMs = realTime.nowMs() + LOCK_WAIT_MS;
   for (;;) {
     const mark = await readMark(markPath);
-    const release = mark !== undefined && isCertainlyHeld(directory, mark) ? null : await tryKernelLock(directory);
-    if (release !== null || realTime.nowMs() >= deadlineMs) {
-      return release;
+    const lock = mark !== undefined && isCertainlyHeld(directory, mark) ? null : await tryKernelLock(directory);
+    if (lock !== null || realTime.nowMs() >= deadlineMs) {
+      return lock;
     }
     await new Promise((resolve) => realTime.setTimeout(resolve, LOCK_POLL_INTERVAL_MS));
   }
@@ -115,19 +110,6 @@ function mayHaveOpen(pid: number, path: string): boolean {
     return id === undefined || readdirSync(descriptors).some((name) => findFileId(join(descriptors, name)) === id);
   } catch {
     return true; // It is another user's process.
-  }
-}
-
-/** An id that survives a symlink, a bind mount or a rename. A copy has another inode, and a volume snapshot another device. */
-function findFileId(path: string): string | undefined {
-  try {
-    const { dev, ino } = statSync(path, { bigint: true });
-    return `${dev}-${ino}`;
-  } catch (error) {
-    if (codeOf(error) === "ENOENT" || codeOf(error) === "ENOTDIR") {
-      return undefined;
-    }
-    throw error;
   }
 }
 

@@ -3,26 +3,26 @@
 import { mkdirSync } from "node:fs";
 import { KvorumError } from "@kvorum/base";
 import { diskErrorFrom } from "../disk/disk-error.ts";
-import { tryDescriptorLock } from "./kernel-lock.ts";
+import { type DescriptorLock, tryDescriptorLock } from "./descriptor-lock.ts";
 
 /**
  * Creates the directory if needed, and locks it without adding a file. Inspect its contents only after this call.
  * @throws KvorumError data_locked, disk_full, disk_failed
  */
 export function lockForSetup(directory: string): Disposable {
-  let release: (() => void) | null;
+  let lock: DescriptorLock | null;
   try {
     mkdirSync(directory, { recursive: true });
-    release = tryDescriptorLock(directory);
+    lock = tryDescriptorLock(directory);
   } catch (error) {
     throw diskErrorFrom(error, { attempt: "set up the data directory", directory });
   }
-  if (release === null) {
+  if (lock === null) {
     throw new KvorumError(
       "data_locked",
       `cannot use ${directory}: another command is starting a cluster or restoring a backup there`,
       { remedy: "wait for that command, or name another directory with --data" },
     );
   }
-  return { [Symbol.dispose]: release };
+  return { [Symbol.dispose]: lock.release };
 }

@@ -14,6 +14,7 @@ import { basename, join } from "node:path";
 import { assert, codeOf, KvorumError } from "@kvorum/base";
 import { isThisBoot, readBootId, readVolumeId, syncDirectory } from "@kvorum/runtime/platform";
 import { diskErrorFrom } from "../disk/disk-error.ts";
+import { trackFile } from "../disk/file-id.ts";
 import { type AssertHeld, replaceFile, syncFile } from "../disk/synced-file.ts";
 import { DamagedStates } from "./damaged-states.ts";
 import { DATA_FILE, isCutShort } from "./data-file.ts";
@@ -77,6 +78,7 @@ export class StateDirectories {
   #pointer: StatePointer;
   /** The next directory number. Invariant: above every number in use. */
   #nextNumber: number;
+  #isStateFileInPlace = (): boolean => true;
 
   private constructor(directory: string, origin: StateOrigin, pointer: StatePointer, assertHeld?: AssertHeld) {
     this.assertHeld = assertHeld;
@@ -124,6 +126,15 @@ export class StateDirectories {
     return this.#pointer.checkpoint === null ? undefined : join(this.#directory, this.#pointer.checkpoint);
   }
 
+  /** Precondition: the active environment is open. */
+  trackStateFile(): void {
+    this.#isStateFileInPlace = trackFile(join(this.stateDirectory, DATA_FILE));
+  }
+
+  isStateFileInPlace(): boolean {
+    return this.#isStateFileInPlace();
+  }
+
   get isIncomplete(): boolean {
     return existsSync(join(this.#directory, INCOMPLETE_FILE));
   }
@@ -169,6 +180,9 @@ export class StateDirectories {
     };
     await replaceFile(join(this.#directory, POINTER_FILE), pointerText(pointer), this.assertHeld);
     this.#pointer = pointer;
+    if (change.state !== undefined) {
+      this.trackStateFile();
+    }
   }
 
   /** Removes an inactive directory whose environment is closed. */

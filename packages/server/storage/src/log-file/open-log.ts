@@ -12,7 +12,7 @@ import { openOldLog } from "../lmdb/old-log.ts";
 import type { Flush } from "./flush.ts";
 import { openLogDirectory } from "./log-directory.ts";
 import { FileLogStore } from "./log-store.ts";
-import { firstGroupOf } from "./segment.ts";
+import { firstGroupOf, segmentName } from "./segment.ts";
 
 const PREFIX = "newest-";
 
@@ -30,6 +30,13 @@ export function hasLog(directory: string): boolean {
     : existsSync(join(directory, "data.mdb"));
 }
 
+interface OpenLogOptions {
+  readonly capacity?: DirectoryCapacity;
+  readonly assertHeld?: AssertHeld;
+  /** Called with the newest file, before entries are appended to it. */
+  readonly trackLogFile?: (path: string) => void;
+}
+
 /**
  * @param shutOut resolves once earlier releases reject the directory; they would otherwise start a new log
  * @throws KvorumError data_corrupt, disk_full, disk_failed
@@ -38,7 +45,7 @@ export async function openLog(
   directory: string,
   shutOut: () => Promise<void>,
   flush?: Flush,
-  { capacity, assertHeld }: { readonly capacity?: DirectoryCapacity; readonly assertHeld?: AssertHeld } = {},
+  { capacity, assertHeld, trackLogFile }: OpenLogOptions = {},
 ): Promise<FileLogStore> {
   const files = logFilesIn(directory);
   const isInLmdb = !existsSync(files) && existsSync(join(directory, "data.mdb"));
@@ -46,10 +53,14 @@ export async function openLog(
   for (const name of LMDB_FILES) {
     await rm(join(directory, name), { force: true });
   }
+  const record = (number: number): Promise<void> => {
+    trackLogFile?.(join(files, segmentName(number)));
+    return recordNewestFile(files, number, assertHeld);
+  };
   return await FileLogStore.open(openLogDirectory(files, flush, assertHeld), {
     directory,
     capacity,
-    newest: { recorded: findRecorded(directory) ?? 0, record: (number) => recordNewestFile(files, number, assertHeld) },
+    newest: { recorded: findRecorded(directory) ?? 0, record },
   });
 }
 

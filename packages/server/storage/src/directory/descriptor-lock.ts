@@ -1,0 +1,111 @@
+// A lock that belongs to one file descriptor of a directory (flock).
+//
+// LMDB's locks belong to the process, which loses them when it closes any descriptor of their file, as a program does that copies its
+// own store. They do not exclude threads either: lmdb-js gives all threads of a process one environment per file, and threads that open
+// and close it at the same time can break it. So this lock is taken before LMDB is opened.
+//
+// Node has no call for it. macOS takes it as a flag of open. On Linux the program `flock` takes it on an inherited descriptor, and it
+// stays with the descriptor when that program ends. Deno calls the C library. On Windows LMDB's own locks already belong to a handle.
+import { spawnSync } from "node:child_process";
+import { closeSync, constants, existsSync, openSync } from "node:fs";
+import { codeOf } from "@kvorum/base";
+import { findFileId } from "../disk/file-id.ts";
+
+const FLOCK_PATHS = ["/usr/bin/flock", "/bin/flock"];
+/** The exit code of `flock -n` for a lock that is held, in util-linux and BusyBox. */
+const EXIT_CODE_HELD = 1;
+/** The flag of open() that takes an exclusive lock, from macOS's fcntl.h. */
+const O_EXLOCK = 0x20;
+/** LOCK_EX | LOCK_NB, from sys/file.h. */
+const FLOCK_EXCLUSIVE_NOW = 6;
+
+export interface DescriptorLock {
+  /** False where the system offers no such lock. */
+  readonly isExclusive: boolean;
+  release(): void;
+}
+
+interface DenoApi {
+  dlopen(name: string, symbols: object): { symbols: { flock(descriptor: number, how: number): number }; close(): void };
+  openSync(path: string): { tryLockSync(isExclusive: boolean): boolean; close(): void };
+}
+
+/** Except on Windows, the directory stays open until the release. @returns null if the lock is held */
+export function tryDescriptorLock(directory: string): DescriptorLock | null {
+  if (process.platform === "win32") {
+    return { isExclusive: false, release: () => undefined };
+  }
+  if ("deno" in process.versions) {
+    return tryInDeno(Reflect.get(globalThis, "Deno"), directory);
+  }
+  if (process.platform === "darwin") {
+    try {
+      return lockOn(openSync(directory, constants.O_RDONLY | constants.O_NONBLOCK | O_EXLOCK), true);
+    } catch (error) {
+      return codeOf(error) === "EAGAIN" ? null : lockOn(openSync(directory, "r"), false);
+    }
+  }
+  const descriptor = openSync(directory, "r");
+  const result = runFlock(descriptor);
+  if (result === "held") {
+    closeSync(descriptor);
+    return null;
+  }
+  return lockOn(descriptor, result === "taken");
+}
+
+function lockOn(descriptor: number, isExclusive: boolean): DescriptorLock {
+  return { isExclusive, release: () => closeSync(descriptor) };
+}
+
+function runFlock(descriptor: number): "taken" | "held" | "unavailable" {
+  const program = FLOCK_PATHS.find((path) => existsSync(path));
+  try {
+    const ended = program ? spawnSync(program, ["-n", "0"], { stdio: [descriptor, "ignore", "pipe"] }) : undefined;
+    // Other failures, such as a file system without these locks, print a message.
+    if (ended?.status === EXIT_CODE_HELD && ended.stderr.length === 0) {
+      return "held";
+    }
+    return ended?.status === 0 ? "taken" : "unavailable";
+  } catch {
+    return "unavailable"; // Node's permission model forbids child processes.
+  }
+}
+
+/** Deno's own call is the second choice, because the leak check of `deno test` reports its file. */
+function tryInDeno(deno: DenoApi, directory: string): DescriptorLock | null {
+  const descriptor = openSync(directory, "r");
+  const result = callFlock(deno, directory, descriptor);
+  if (result === "taken") {
+    return lockOn(descriptor, true);
+  }
+  closeSync(descriptor);
+  const file = deno.openSync(directory);
+  let isFree: boolean;
+  try {
+    isFree = file.tryLockSync(true);
+  } catch {
+    file.close(); // This Deno or this file system has no such locks.
+    return lockOn(openSync(directory, "r"), false);
+  }
+  if (isFree && result === "unavailable") {
+    return { isExclusive: true, release: () => file.close() };
+  }
+  file.close();
+  return null;
+}
+
+function callFlock(deno: DenoApi, directory: string, descriptor: number): "taken" | "failed" | "unavailable" {
+  try {
+    // In earlier versions of Deno the number is not the kernel's.
+    if (findFileId(`/proc/self/fd/${descriptor}`) !== findFileId(directory)) {
+      return "unavailable";
+    }
+    const library = deno.dlopen("libc.so.6", { flock: { parameters: ["i32", "i32"], result: "i32" } });
+    const status = library.symbols.flock(descriptor, FLOCK_EXCLUSIVE_NOW);
+    library.close();
+    return status === 0 ? "taken" : "failed";
+  } catch {
+    return "unavailable"; // A permission is missing.
+  }
+}
