@@ -21,6 +21,12 @@ export const MEMORY_SETTINGS: ReplicaSettings = { ...DIRECTORY_SETTINGS, logKept
 /** Longest run of replica steps as microtasks, in ms. Bounds the delay of the program's timers; yielding is cheap. */
 export const MICROTASK_RUN_MS_MAX = 1;
 
+/** The replica's clock counts at most this much of the delay of a timer or a step, in ms. A longer one means a blocked thread. */
+export const CALLBACK_DELAY_MS_MAX = 20;
+
+/** How often an open checks whether the compaction that it waits for has ended, in ms. */
+export const COMPACTION_POLL_INTERVAL_MS = 5;
+
 /** The maximum timer interval, in ms. The keep-alive timer fires every 24 days and does nothing. */
 export const KEEP_ALIVE_INTERVAL_MS = 2_147_483_647;
 

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, rmSync } from "node:fs";
+import { cpSync, existsSync, globSync, renameSync, rmSync, statSync } from "node:fs";
 import { mkdtemp, open, rm, symlink } from "node:fs/promises";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
@@ -8,8 +8,10 @@ import { join, relative } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { Worker } from "node:worker_threads";
-import { KvU64, openKvWith } from "@kvorum/sdk";
+import { realTime } from "@kvorum/runtime";
+import { type Kv, KvU64, openKvWith } from "@kvorum/sdk";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { DIRECTORY_SETTINGS } from "./limits.ts";
 import { openKv } from "./open-kv.ts";
 
 const PROGRAM = fileURLToPath(new URL("testing/program.ts", import.meta.url));
@@ -70,10 +72,7 @@ test("openKv: writes are visible immediately after close and reopen", async () =
   expect(await again.get(["a"])).toMatchObject({ value: { text: "one", list: [1n, 2n] }, versionstamp });
 });
 
-test.each([
-  { deleted: ".", warnings: 0 },
-  { deleted: "state-0/data.mdb", warnings: 1 },
-])("openKv: deleting $deleted right before close gives $warnings warnings", async ({ deleted, warnings }) => {
+test.each([".", "state-0/data.mdb"])("openKv: deleting %s right before close gives no warning", async (deleted) => {
   const emitWarning = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
   onTestFinished(() => emitWarning.mockRestore());
   const path = await temporaryDirectory();
@@ -84,8 +83,67 @@ test.each([
   kv.close();
   using again = await openKv(path);
   expect((await again.get(["a"])).value).toBe(deleted === "." ? null : 1);
-  expect(emitWarning).toHaveBeenCalledTimes(warnings);
+  expect(emitWarning).not.toHaveBeenCalled();
 });
+
+test.for(["log/files/*.log", "state-0/data.mdb"])(
+  "openKv: after %s is replaced by a copy, writes are refused and earlier ones are kept",
+  async (pattern) => {
+    const path = await temporaryDirectory();
+    using kv = await openKv(path);
+    await kv.set(["a"], 1);
+    for (const file of globSync(join(path, pattern))) {
+      cpSync(file, `${file}.copy`);
+      renameSync(`${file}.copy`, file);
+    }
+    await expect(kv.set(["a"], 2)).rejects.toMatchObject({ code: "data_mismatch" });
+    using again = await openKv(path);
+    expect((await again.get(["a"])).value).toBe(1);
+  },
+);
+
+test(
+  "openKv: a program that opens, commits and closes again and again compacts its log",
+  async () => {
+    const path = await temporaryDirectory();
+    const commit = (kv: Kv): Promise<unknown> => {
+      const write = kv.atomic();
+      for (let page = 0; page < 12; page++) {
+        write.set(["page", page], new Uint8Array(64_000));
+      }
+      return write.commit();
+    };
+    const logBytes = (): number =>
+      globSync(join(path, "log/files/*")).reduce((sum, file) => sum + statSync(file).size, 0);
+    {
+      // One handle fills most of the log, to save time.
+      using first = await openKv(path);
+      for (let commits = 0; commits < 40; commits++) {
+        await commit(first);
+      }
+    }
+    for (let opens = 0; opens < 13; opens++) {
+      using kv = await openKv(path);
+      await Promise.all([commit(kv), commit(kv), commit(kv), commit(kv)]);
+    }
+    expect(logBytes()).toBeLessThan(DIRECTORY_SETTINGS.logKeptBytesMax);
+  },
+  PROCESS_TIMEOUT_MS,
+);
+
+test.for([0, 1, 2, 5, 20])(
+  "openKv: time for which the program blocks, %i microtasks after a call, does not count toward its timeout",
+  async (microtasks) => {
+    using kv = await openKv(await temporaryDirectory());
+    const calls = Promise.all([kv.set(["a"], 1), kv.get(["a"])]);
+    for (let count = 0; count < microtasks; count++) {
+      await undefined;
+    }
+    const { nowMs } = realTime;
+    using _blocked = vi.spyOn(realTime, "nowMs").mockImplementation(() => nowMs() + 60_000);
+    expect(await calls).toMatchObject([{ ok: true }, { key: ["a"] }]);
+  },
+);
 
 test("openKv: a process that is killed loses nothing that was acknowledged", {
   timeout: PROCESS_TIMEOUT_MS,

@@ -134,9 +134,9 @@ export class Replica implements Gateway {
 
   /** @throws KvorumError data_corrupt — the state has failed a checksum */
   get storage(): StorageStatus {
-    const { checkpointFailures, isCheckpointFailing } = this.#parts.compactor;
-    const { usage } = this.#options.ports.state;
-    return { usage, checkpointFailures, isCheckpointFailing, leaderTimeMs: this.#parts.applier.base.leaderTimeMs };
+    const { checkpointFailures, isCheckpointFailing, isRunning: isCompacting } = this.#parts.compactor;
+    const [{ usage }, { leaderTimeMs }] = [this.#options.ports.state, this.#parts.applier.base];
+    return { usage, checkpointFailures, isCheckpointFailing, isCompacting, leaderTimeMs };
   }
 
   /**

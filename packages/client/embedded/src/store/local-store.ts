@@ -41,10 +41,13 @@ export async function openFolderReplica(
     replica.endIfLost();
   }
   const path = provideStoreFolder(directory);
+  const isFirst = !folders.has(path);
   for (;;) {
     const folder = folders.get(path) ?? beginOpening(folders, path);
     if (folder.kind === "open") {
-      return { submitter: await joinWhenRecovered(folder.replica), replica: folder.replica };
+      const submitter = await joinWhenRecovered(folder.replica);
+      await (isFirst ? folder.replica.untilCompacted() : undefined);
+      return { submitter, replica: folder.replica };
     }
     await folder.opened;
   }

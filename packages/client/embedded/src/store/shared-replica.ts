@@ -8,7 +8,7 @@ import { failedOutcome, TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import { isStateCorrupt, type Replica, type ReplicaSettings, sizeOfWrite } from "@kvorum/replica";
 import { realTime } from "@kvorum/runtime";
 import type { Stores } from "@kvorum/storage";
-import { IN_FLIGHT_BYTES_MAX, OPERATION_BYTES_MIN } from "../limits.ts";
+import { COMPACTION_POLL_INTERVAL_MS, IN_FLIGHT_BYTES_MAX, OPERATION_BYTES_MIN } from "../limits.ts";
 import { createLocalClock } from "./local-clock.ts";
 import { LOCAL_REGION, openLocalReplica } from "./local-replica.ts";
 import { LocalSubmitter } from "./local-submitter.ts";
@@ -106,6 +106,18 @@ export class SharedReplica {
       user.fail(this.#failure);
     }
     return user;
+  }
+
+  /**
+   * A close abandons a compaction, so a program that keeps the store open only briefly would never complete one. The first open
+   * therefore waits for the one that a log beyond its bound has started, unless that waits for disk space.
+   */
+  async untilCompacted(): Promise<void> {
+    const { replica, stores } = this.#opened;
+    const isRunning = (): boolean => !this.#hasEnded && this.#failure === null && this.#opened.replica === replica;
+    while (isRunning() && this.#repair === null && replica.storage.isCompacting && !stores.state.capacity?.isFull) {
+      await new Promise((resolve) => realTime.setTimeout(resolve, COMPACTION_POLL_INTERVAL_MS));
+    }
   }
 
   /** Stops the replica and closes its files. Idempotent. */

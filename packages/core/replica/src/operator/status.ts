@@ -121,6 +121,8 @@ export interface StorageStatus {
   readonly checkpointFailures: number;
   /** The last checkpoint failed. */
   readonly isCheckpointFailing: boolean;
+  /** A checkpoint or a truncation of the log is in flight. */
+  readonly isCompacting: boolean;
   /** The leader time of the last applied entry. */
   readonly leaderTimeMs: WallMs;
 }
