@@ -4,7 +4,7 @@ import type { SeedRange } from "@kvorum/simulator/corpus";
 import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { CliCommand, processesOption, seedOption, seedsOption } from "../input/options.ts";
+import { CliCommand, processesOption, scenarioTopologyOption, seedOption, seedsOption } from "../input/options.ts";
 
 interface RunOptions extends OutputOptions {
   readonly out?: string;
@@ -12,6 +12,7 @@ interface RunOptions extends OutputOptions {
   readonly seed?: number;
   readonly seeds?: SeedRange;
   readonly cluster?: string;
+  readonly topology?: string;
   readonly processes?: number;
   readonly history?: string;
   readonly strict?: boolean;
@@ -31,6 +32,7 @@ export function createRunCommand(context: CliContext): Command {
       "--cluster <dir>",
       "use a running cluster instead of a new one: its directory, `compose`, or a JSON cluster file",
     )
+    .addOption(scenarioTopologyOption())
     .addOption(processesOption())
     .option("--history <file>", "write the clients' operation log (not a cluster's history) as JSON lines")
     .addOption(seedOption())
@@ -45,6 +47,7 @@ export function createRunCommand(context: CliContext): Command {
     .sharedOptions("json")
     .examples(
       "kvorum run replication-lag --seed 7",
+      "kvorum run region-partition --topology us-east-1,eu-west-1,ap-south-1",
       "kvorum run leader-crash --on sim --seeds 1..20",
       "kvorum run bank region-loss --on sim --seeds 1..3",
     )
@@ -62,12 +65,13 @@ async function run(context: CliContext, names: readonly string[], options: RunOp
   }
   const { findScenario } = await import("@kvorum/scenario/find");
   const files = names.map((name) => findScenario(context.directory, name));
+  const topology = options.topology === undefined ? "" : ` --topology ${shellWord(options.topology)}`;
+  const commands = names.map((name) => `npx kvorum run ${shellWord(name)}${topology}`);
   if (options.seeds !== undefined) {
     const { runSeedsCommand } = await import("../scenario/seeds-command.ts");
-    await runSeedsCommand(context, { ...options, seeds: options.seeds, files });
+    await runSeedsCommand(context, { ...options, seeds: options.seeds, files, commands });
     return;
   }
-  const [name = ""] = names;
   const [file = ""] = files;
   const { runScenarioCommand } = await import("../scenario/scenario-command.ts");
   const clock = options.on === "sim" ? " --on sim" : "";
@@ -77,11 +81,17 @@ async function run(context: CliContext, names: readonly string[], options: RunOp
   await runScenarioCommand(context, {
     ...options,
     file,
-    command: `npx kvorum run ${shellWord(name)}${clock}${seed}${cluster}${processes}`,
+    command: `${commands[0]}${clock}${seed}${cluster}${processes}`,
   });
 }
 
-function contradictionOf(names: readonly string[], { on, seeds, cluster, processes }: RunOptions): string | null {
+function contradictionOf(
+  names: readonly string[],
+  { on, seeds, cluster, topology, processes }: RunOptions,
+): string | null {
+  if (cluster !== undefined && topology !== undefined) {
+    return "--cluster uses the cluster's own regions: omit --topology";
+  }
   if (names.length > 1 && seeds === undefined) {
     return "running several scenarios requires --on sim and --seeds, such as --seeds 1..1";
   }

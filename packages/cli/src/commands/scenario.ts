@@ -1,11 +1,12 @@
 // kvorum scenario list | describe | check | new: manages the scenarios for kvorum run.
+import { BUILT_IN_NAMES } from "@kvorum/scenario/find";
 import { Argument, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { CliCommand, TOPOLOGY_HELP } from "../input/options.ts";
+import { CliCommand, scenarioTopologyOption, TOPOLOGY_HELP } from "../input/options.ts";
 import type { NewScenarioOptions } from "../scenario/scenario-commands.ts";
 
-/** Files in scenario/templates/. */
+/** Files in scenario/templates/. They take precedence over the built-in scenarios of the same names. */
 export const SCENARIO_TEMPLATES = ["bank", "failover", "lag", "leader-crash", "queue", "read-your-writes"];
 
 // Scenario parsing is part of the runner; loaded on demand so that other commands start faster.
@@ -38,13 +39,17 @@ function createDescribeCommand(context: CliContext): CliCommand {
   return new CliCommand("describe")
     .description("show a scenario's purpose, workloads, faults and expectations")
     .addArgument(scenarioArgument("<scenario>"))
-    .examples("kvorum scenario describe replication-lag")
-    .action(async (name: string, options: OutputOptions) => {
+    .addOption(scenarioTopologyOption())
+    .examples(
+      "kvorum scenario describe replication-lag",
+      "kvorum scenario describe cable-cut --topology eastus,japaneast",
+    )
+    .action(async (name: string, options: OutputOptions & { readonly topology?: string }) => {
       const { runInScriptRuntime } = await import("../scenario/script-runtime.ts");
       await runInScriptRuntime(context, [name], (own) =>
         runCommand(own, options, async () => {
           const { describeScenario } = await import("../scenario/describe-scenario.ts");
-          return await describeScenario(own, name);
+          return await describeScenario(own, name, options.topology);
         }),
       );
     });
@@ -70,7 +75,11 @@ function createNewCommand(context: CliContext): CliCommand {
       "<name>",
       "lower-case letters, digits and hyphens; with .ts or .mts, a script that measures replication lag",
     )
-    .addOption(new Option("--template <name>", "the template to start from").choices(SCENARIO_TEMPLATES).default("lag"))
+    .addOption(
+      new Option("--template <name>", "a short template or a built-in scenario to start from")
+        .choices([...new Set([...SCENARIO_TEMPLATES, ...BUILT_IN_NAMES])])
+        .default("lag"),
+    )
     .addOption(
       new Option("--from <profile>", "model the traffic in a profile.json of kvorum dev --out").conflicts("template"),
     )
@@ -81,6 +90,7 @@ function createNewCommand(context: CliContext): CliCommand {
     .examples(
       "kvorum scenario new lag.ts --topology us-east-1,eu-central-1,ap-south-1",
       "kvorum scenario new my-failover --template failover",
+      "kvorum scenario new my-cut --template region-partition --topology us-east-1,eu-west-1",
       "kvorum scenario new my-app --from profile.json",
     )
     .action((name: string, options: OutputOptions & NewScenarioOptions) =>

@@ -1,7 +1,7 @@
 // kvorum sweep: a scenario over many values of its settings.
 import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
-import { CliCommand, collect, integerBetween, seedsOption } from "../input/options.ts";
+import { CliCommand, collect, integerBetween, scenarioTopologyOption, seedsOption } from "../input/options.ts";
 import { REPLICA_REGIONS_MAX } from "../limits.ts";
 import type { SweepOptions } from "../sweep/sweep-command.ts";
 
@@ -30,6 +30,7 @@ export function createSweepCommand(context: CliContext): Command {
         .argParser(integerBetween(0, REPLICA_REGIONS_MAX))
         .conflicts(["vary", "find"]),
     )
+    .addOption(scenarioTopologyOption())
     .addOption(seedsOption("the seeds of each point, A..B (default: three on sim, one on live)"))
     .addOption(
       new Option("--on <clock>", "sim: virtual time, on all cores; live: processes, one run at a time")

@@ -120,3 +120,8 @@ export function parseShard(text: string): Shard {
   }
   return { index, count };
 }
+
+/** For the commands that take a scenario. */
+export function scenarioTopologyOption(): Option {
+  return new Option("--topology <file or name>", `map a built-in scenario to other regions: ${TOPOLOGY_HELP}`);
+}

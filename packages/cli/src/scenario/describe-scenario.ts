@@ -1,23 +1,35 @@
 // kvorum scenario describe: a scenario's description, steps and expectations, without running it.
 
 import { formatExactMs } from "@kvorum/base";
+import { loadTopology } from "@kvorum/cluster";
 import { findScenario } from "@kvorum/scenario/find";
-import { type LoadedScenario, loadScenarioFile, shownPath } from "@kvorum/scenario/loading";
+import { type LoadedScenario, loadOnTopology, shownPath } from "@kvorum/scenario/loading";
 import { votersOf } from "@kvorum/wan";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { CommandReport } from "../frame/run-command.ts";
 import type { Paint } from "../output/paint.ts";
 import { durationMsOf, expectationTexts, phaseText, stepText, workloadText } from "./scenario-texts.ts";
 
-/** @throws KvorumError invalid_config — as loadScenarioFile */
-export async function describeScenario({ directory, paint }: CliContext, name: string): Promise<CommandReport> {
+/** @throws KvorumError invalid_config, invalid_argument — as loadOnTopology */
+export async function describeScenario(
+  { directory, paint }: CliContext,
+  name: string,
+  named?: string,
+): Promise<CommandReport> {
   const file = findScenario(directory, name);
-  const loaded = await loadScenarioFile(file);
-  const header = headerOf(loaded.text);
-  const { scenario, topology } = loaded;
+  const loaded = await loadOnTopology(file, named === undefined ? undefined : loadTopology(directory, named));
+  const { scenario, topology, mapping } = loaded;
+  // The comment of a built-in file explains its results with the distances of `deploy`.
+  const header = mapping === undefined ? headerOf(loaded.text) : `${scenario.description}\n`;
+  const notes = mapping?.notes ?? [];
   return {
-    document: { file, header, ...scenario, topology, isPlayed: loaded.play !== null },
-    text: [titleText(loaded, file, paint), header, ...sectionTexts(loaded, paint)]
+    document: { file, header, ...scenario, topology, isPlayed: loaded.play !== null, ...(mapping && { notes }) },
+    text: [
+      titleText(loaded, file, paint),
+      header,
+      notes.map((it) => `${it}\n`).join(""),
+      ...sectionTexts(loaded, paint),
+    ]
       .filter((part) => part !== "")
       .join("\n"),
   };

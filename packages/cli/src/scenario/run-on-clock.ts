@@ -1,7 +1,14 @@
 // One run of a scenario, on processes or on virtual time: from a loaded file to a report.
 
 import type { HistoryEvent } from "@kvorum/checker";
-import { LiveCluster, mustFindCluster, type NodeSettings, readClusterStatus, TemporaryCluster } from "@kvorum/cluster";
+import {
+  type ClusterRecord,
+  LiveCluster,
+  mustFindCluster,
+  type NodeSettings,
+  readClusterStatus,
+  TemporaryCluster,
+} from "@kvorum/cluster";
 import { tuneGarbageCollector } from "@kvorum/runtime";
 import { importSampling } from "@kvorum/sampling";
 import {
@@ -14,7 +21,7 @@ import {
 } from "@kvorum/scenario";
 import { explainRefusal, runOnExistingCluster } from "@kvorum/scenario/isolation";
 import type { LoadedScenario } from "@kvorum/scenario/loading";
-import { requireCapabilities, signalledDatacenters } from "@kvorum/scenario/loading";
+import { requireCapabilities, signalledDatacenters, withMappingNotes } from "@kvorum/scenario/loading";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { isPageWanted } from "../console/console-address.ts";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -50,7 +57,7 @@ export async function runOnSim(run: ClockedRun): Promise<Report> {
     regionLeaseMs: scenario.regionLeaseMs,
     operationsOpenMax: scenario.operationsOpenMax,
   });
-  return await runScenario({
+  const report = await runScenario({
     ...runOptions(run),
     cluster,
     importSampling: async () => {
@@ -59,6 +66,7 @@ export async function runOnSim(run: ClockedRun): Promise<Report> {
       return startSampling;
     },
   });
+  return withMappingNotes(report, run.loaded);
 }
 
 /** Runs on an existing cluster, or on a temporary one. */
@@ -69,9 +77,10 @@ export async function runLive(context: CliContext, run: ClockedRun, named: strin
     const { primaryRegion } = await readClusterStatus(record).catch((thrown: unknown) => {
       throw explainRefusal(thrown);
     });
-    await requireCapabilities({ record, primaryRegion }, run.loaded);
+    const isWanEmulated = await hasEmulatedWan(record);
+    await requireCapabilities({ record, primaryRegion, isWanEmulated }, run.loaded);
     await using cluster = new LiveCluster(record);
-    if (record.site.kind === "hosts" && !(await cluster.links()).enabled) {
+    if (record.site.kind === "hosts" && !isWanEmulated) {
       run.onMessage?.(
         "the emulated WAN is off: links are real, and latencies include the network path from this machine to each region",
       );
@@ -101,6 +110,15 @@ export async function runLive(context: CliContext, run: ClockedRun, named: strin
   return report;
 }
 
+/** True also if no node answers: the run then reports why. */
+export async function hasEmulatedWan(record: ClusterRecord): Promise<boolean> {
+  await using cluster = new LiveCluster(record);
+  return await cluster.links().then(
+    ({ enabled }) => enabled,
+    () => true,
+  );
+}
+
 /** The console shows the run's progress, and finally its check results. */
 async function runWatched(
   run: ClockedRun,
@@ -108,9 +126,9 @@ async function runWatched(
   execute: (options: RunOptions) => Promise<Report>,
 ): Promise<Report> {
   const options = { ...runOptions(run), cluster };
-  const { onPage, onProgress, onMessage = () => {} } = run;
+  const { loaded, onPage, onProgress, onMessage = () => {} } = run;
   if (onPage === undefined || !isPageWanted()) {
-    return await execute(options);
+    return withMappingNotes(await execute(options), loaded);
   }
   const { startConsole } = await import("@kvorum/console/server");
   await using shown = await startConsole({ cluster, port: null, onMessage });
@@ -126,7 +144,7 @@ async function runWatched(
       },
     });
     scenarios.end(report);
-    return report;
+    return withMappingNotes(report, loaded);
   } catch (error) {
     scenarios.fail(error);
     throw error;

@@ -3,25 +3,23 @@
 import { dirname, join, relative, resolve } from "node:path";
 import { codeOf, shellWord } from "@kvorum/base";
 import { encodeHistoryEvent, type HistoryEvent } from "@kvorum/checker";
-import { loadTopology, mustFindCluster, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
+import { loadTopology, mustFindCluster } from "@kvorum/cluster";
 import { openOutputFile, requireOutputDirectory, writeFailure } from "@kvorum/runtime/files";
 import {
   formatReportTable,
   formatVerdict,
   isReportOk,
-  loadScenario,
   type Report,
   type ReportPaths,
   type Scenario,
   withVerdicts,
   writeReport,
 } from "@kvorum/scenario";
-import { LIBRARY_DIRECTORY } from "@kvorum/scenario/find";
-import { type LoadedScenario, loadScenarioFile } from "@kvorum/scenario/loading";
+import { isBuiltIn, LIBRARY_DIRECTORY } from "@kvorum/scenario/find";
+import { type LoadedScenario, loadOnTopology, onTopology } from "@kvorum/scenario/loading";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runInterruptible } from "../frame/run-command.ts";
-import { lagScenarioOf } from "./lag-scenario.ts";
-import { type ClockedRun, runLive, runOnSim } from "./run-on-clock.ts";
+import { type ClockedRun, hasEmulatedWan, runLive, runOnSim } from "./run-on-clock.ts";
 import { createRunView } from "./run-view.ts";
 
 export interface ScenarioOptions extends OutputOptions {
@@ -37,7 +35,7 @@ export interface ScenarioOptions extends OutputOptions {
   readonly cluster?: string | undefined;
   /** How many processes the datacenters of a new live cluster share. */
   readonly processes?: number | undefined;
-  /** Replaces the regions of the built-in lag scenario. */
+  /** Replaces the regions of a built-in scenario. */
   readonly topology?: string | undefined;
   /** File for the run's history, relative to the working directory. */
   readonly history?: string | undefined;
@@ -64,6 +62,10 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
     };
     if (note !== null) {
       warn(note);
+    }
+    // The report has them too, but a live run takes time, and may inject faults into the user's cluster.
+    for (const line of options.on === "live" ? (loaded.mapping?.notes ?? []) : []) {
+      context.stderr.write(`${line}\n`);
     }
     interruption.signal.addEventListener("abort", () => warn(INTERRUPTED));
     const run: ClockedRun = {
@@ -108,18 +110,15 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
   });
 }
 
-/** The built-in lag scenario measures the regions of the cluster that it runs on. */
+/** A built-in scenario runs on the regions of its cluster. */
 async function loadForRun({ directory }: CliContext, options: ScenarioOptions): Promise<LoadedScenario> {
-  const loaded = await loadScenarioFile(options.file, options.on);
-  if (options.file !== LAG_SCENARIO_FILE) {
+  const { file, on, cluster, topology } = options;
+  const loaded = await loadOnTopology(file, topology === undefined ? undefined : loadTopology(directory, topology), on);
+  if (cluster === undefined || !isBuiltIn(file)) {
     return loaded;
   }
-  const topology =
-    options.cluster === undefined
-      ? loadTopology(directory, options.topology ?? TOPOLOGY_DEFAULT)
-      : mustFindCluster(directory, options.cluster).topology;
-  const input = { name: loaded.scenario.name, ...lagScenarioOf(topology) };
-  return { ...loaded, input, topology, scenario: loadScenario(JSON.stringify(input)) };
+  const record = mustFindCluster(directory, cluster);
+  return onTopology(loaded, record.topology, { isWanEmulated: await hasEmulatedWan(record) });
 }
 
 /** A scenario may run on any clock, but is known to pass only on those it declares. */

@@ -6,13 +6,13 @@ import { pathToFileURL } from "node:url";
 import { formatExactMs, KvorumError, shellWord } from "@kvorum/base";
 import { TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { findScenario, LIBRARY_DIRECTORY, libraryFiles } from "@kvorum/scenario/find";
-import { loadScenarioFile, shownPath } from "@kvorum/scenario/loading";
+import { loadOnTopology, loadScenarioFile, shownPath } from "@kvorum/scenario/loading";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { CommandReport } from "../frame/run-command.ts";
 import { loadTopologyOption } from "../frame/topology-option.ts";
 import { formatTable } from "../output/table.ts";
 import { scenarioFromProfile } from "./scenario-from-profile.ts";
-import { scriptText, templateText, topologyReference } from "./scenario-templates.ts";
+import { builtInText, isShortTemplate, scriptText, templateText, topologyReference } from "./scenario-templates.ts";
 import { durationMsOf } from "./scenario-texts.ts";
 import { notesOnScript } from "./script-notes.ts";
 
@@ -76,19 +76,32 @@ export async function createScenario(
 ): Promise<CommandReport> {
   const { directory } = context;
   const name = fileName.replace(/\.(?:m?ts|yaml)$/, "");
-  const isScript = /\.m?ts$/.test(fileName);
+  const builtIn = isShortTemplate(template) ? undefined : findScenario(LIBRARY_DIRECTORY, template);
+  const hasScriptName = /\.m?ts$/.test(fileName);
+  const isScriptTemplate = builtIn?.endsWith(".ts") === true;
+  const isScript = hasScriptName || isScriptTemplate;
   if (!NAME.test(name)) {
     const rule = "lower-case letters, digits and hyphens, letter first";
     throw new KvorumError("invalid_argument", `the name of a scenario has ${rule}, found ${JSON.stringify(name)}`);
   }
-  if (isScript && (from !== undefined || template !== "lag")) {
+  if (hasScriptName && !isScriptTemplate && (from !== undefined || template !== "lag")) {
     throw new KvorumError(
       "invalid_argument",
       `--template and --from write YAML: omit them, or name the scenario ${name}`,
     );
   }
   const place = existsSync(join(directory, "scenarios")) ? join(directory, "scenarios") : directory;
-  const file = join(place, isScript ? fileName : `${name}.yaml`);
+  const file = join(place, hasScriptName ? fileName : `${name}.${isScript ? "ts" : "yaml"}`);
+  const fromBuiltIn = async (source: string): Promise<string> => {
+    const loaded = await loadOnTopology(
+      source,
+      topology === undefined ? undefined : loadTopologyOption(context, topology),
+    );
+    for (const note of loaded.mapping?.notes ?? []) {
+      context.stderr.write(`${note}\n`);
+    }
+    return builtInText(loaded, { name, file, reference: topology && topologyReference(topology, { directory, file }) });
+  };
   const fromTemplate = (named: string): string => {
     const wanted = {
       name,
@@ -98,9 +111,9 @@ export async function createScenario(
     return isScript ? scriptText(wanted) : templateText(template, wanted);
   };
   const text =
-    from === undefined
-      ? fromTemplate(topology ?? TOPOLOGY_DEFAULT)
-      : scenarioFromProfile({ directory, file, name, from, topology });
+    from !== undefined
+      ? scenarioFromProfile({ directory, file, name, from, topology })
+      : await (builtIn === undefined ? fromTemplate(topology ?? TOPOLOGY_DEFAULT) : fromBuiltIn(builtIn));
   await writeNew(file, text.replace("SCHEMA", schemaSeenFrom(place)));
   for (const note of isScript ? notesOnScript(file) : []) {
     context.stderr.write(`note: ${note}\n`);

@@ -1,17 +1,18 @@
 // A worker of `kvorum run --seeds` and `kvorum sweep`.
 
-import { shellWord } from "@kvorum/base";
 import { importSampling } from "@kvorum/sampling";
 import { type Report, runScenario } from "@kvorum/scenario";
 import {
   hasLoadedPackages,
   type LoadedScenario,
-  loadScenarioFile,
+  loadOnTopology,
   reloaded,
+  withMappingNotes,
   withSettings,
 } from "@kvorum/scenario/loading";
 import type { Settings } from "@kvorum/scenario/settings";
 import { createSimCluster } from "@kvorum/sim-cluster";
+import type { Topology } from "@kvorum/wan";
 import { inheritDivertedConsole } from "../frame/divert-console.ts";
 import { serveTasks } from "../frame/worker-pool.ts";
 import { VERSION } from "../version.ts";
@@ -19,7 +20,11 @@ import { VERSION } from "../version.ts";
 export interface SeedTask {
   /** Absolute path of the scenario file. */
   readonly file: string;
+  /** Of --topology. It is the same in all tasks of a worker. */
+  readonly topology: Topology | undefined;
   readonly seed: number;
+  /** The command that reproduces the run. */
+  readonly command: string;
   /** Of a point of a sweep. */
   readonly settings?: Settings;
 }
@@ -27,14 +32,15 @@ export interface SeedTask {
 const loaded = new Map<string, LoadedScenario>();
 
 inheritDivertedConsole();
-serveTasks(async ({ file, seed, settings }: SeedTask) => {
+serveTasks(async ({ file, topology, seed, command, settings }: SeedTask) => {
   const known = loaded.get(file);
-  const scenario = await (known === undefined ? loadScenarioFile(file) : reloaded(known, "sim"));
+  const scenario = await (known === undefined ? loadOnTopology(file, topology) : reloaded(known, "sim"));
   loaded.set(file, scenario);
-  return runSeed(settings === undefined ? scenario : withSettings(scenario, settings), seed);
+  const point = settings === undefined ? scenario : withSettings(scenario, settings);
+  return withMappingNotes(await runSeed(point, seed, command), scenario);
 }, hasLoadedPackages);
 
-async function runSeed({ file, scenario, play, topology }: LoadedScenario, seed: number): Promise<Report> {
+async function runSeed({ scenario, play, topology }: LoadedScenario, seed: number, command: string): Promise<Report> {
   const { regionLeaseMs, operationsOpenMax } = scenario;
   await using cluster = await createSimCluster({ topology, seed, regionLeaseMs, operationsOpenMax });
   return await runScenario({
@@ -43,7 +49,7 @@ async function runSeed({ file, scenario, play, topology }: LoadedScenario, seed:
     cluster,
     seed,
     ...(play === null ? {} : { play }),
-    command: `npx kvorum run ${shellWord(file)} --on sim --seed ${seed}`,
+    command,
     version: VERSION,
   });
 }

@@ -4,6 +4,7 @@ import { statSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { counted, formatSeconds, KvorumError } from "@kvorum/base";
+import { loadTopology } from "@kvorum/cluster";
 import { checkTitle } from "@kvorum/report/check-title";
 import type { Column } from "@kvorum/report/table";
 import { requireOutputDirectory, writeOutputFile } from "@kvorum/runtime/files";
@@ -18,6 +19,7 @@ import {
   worstVerdict,
   writeReport,
 } from "@kvorum/scenario";
+import { loadOnTopology } from "@kvorum/scenario/loading";
 import type { SeedRange } from "@kvorum/simulator/corpus";
 import { describeRoundTrips } from "@kvorum/wan";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -30,6 +32,10 @@ import type { SeedTask } from "./seed-worker.ts";
 export interface SeedsOptions extends OutputOptions {
   /** Absolute paths of the scenario files, one at least. */
   readonly files: readonly string[];
+  /** For each file, the command that runs it, without a clock and a seed. */
+  readonly commands: readonly string[];
+  /** Replaces the regions of built-in scenarios. */
+  readonly topology?: string | undefined;
   readonly seeds: SeedRange;
   readonly strict?: boolean;
   /** The report directory of one scenario, or the parent directory for several. */
@@ -48,11 +54,23 @@ interface SeedsFound {
 export async function runSeedsCommand(context: CliContext, options: SeedsOptions): Promise<void> {
   await runInterruptible(context, options, async ({ signal }) => {
     requireOutputDirectory(resolve(context.directory, options.out ?? "reports"));
+    const topology = options.topology === undefined ? undefined : loadTopology(context.directory, options.topology);
     for (const file of options.files) {
       refusePipe(file, "--seeds");
+      if (topology !== undefined) {
+        // Refuses a scenario before any other has run. The results of several scenarios do not show their notes.
+        const { scenario, mapping } = await loadOnTopology(file, topology);
+        for (const note of options.files.length > 1 ? (mapping?.notes ?? []) : []) {
+          context.stderr.write(`${scenario.name}: ${note}\n`);
+        }
+      }
     }
     const seeds = seedsFor(options.files.length, options.seeds);
-    const tasks = options.files.flatMap((file) => seeds.map((seed): SeedTask => ({ file, seed })));
+    const tasks = options.files.flatMap((file, i) =>
+      seeds.map(
+        (seed): SeedTask => ({ file, topology, seed, command: `${options.commands[i]} --on sim --seed ${seed}` }),
+      ),
+    );
     const startedAtMs = performance.now();
     const found = new ScenarioResults(context, { ...options, seeds: seeds.length });
     await using pool = new WorkerPool<SeedTask, Report>({

@@ -4,6 +4,7 @@ import { type Report, withVerdicts } from "@kvorum/scenario";
 import { type LoadedScenario, reloaded, withSettings } from "@kvorum/scenario/loading";
 import { type Settings, settingsText } from "@kvorum/scenario/settings";
 import { type SweepPoint, summarizePoint } from "@kvorum/sweep";
+import type { Topology } from "@kvorum/wan";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { Interruption } from "../frame/interruption.ts";
 import { WorkerPool } from "../frame/worker-pool.ts";
@@ -13,6 +14,8 @@ import type { SeedTask } from "../scenario/seed-worker.ts";
 
 interface PointRunnerOptions {
   readonly loaded: LoadedScenario;
+  /** Of --topology. */
+  readonly topology: Topology | undefined;
   readonly on: "live" | "sim";
   readonly seeds: readonly number[];
   readonly command: string;
@@ -41,8 +44,8 @@ export class PointRunner implements AsyncDisposable {
 
   /** @returns the points in the order given; null when interrupted */
   async run(points: readonly Settings[]): Promise<readonly SweepPoint[] | null> {
-    const { loaded, seeds, isStrict } = this.#options;
-    const tasks = points.flatMap((settings) => seeds.map((seed) => ({ file: loaded.file, seed, settings })));
+    const { seeds, isStrict } = this.#options;
+    const tasks = points.flatMap((settings) => seeds.map((seed) => this.#taskOf(settings, seed)));
     const pending = new Map<Settings, readonly Report[]>();
     let runs = 0;
     let message = `running ${points.length === 1 ? settingsText(points[0] ?? {}) : `${points.length} points`}`;
@@ -65,14 +68,18 @@ export class PointRunner implements AsyncDisposable {
 
   /** Runs the scenario as it is written, under the first seed. It is not a point. @returns undefined when interrupted */
   async runUnchanged(): Promise<Report | undefined> {
-    const { loaded, seeds } = this.#options;
     const reports: Report[] = [];
-    const tasks = seeds.slice(0, 1).map((seed) => ({ file: loaded.file, seed, settings: {} }));
+    const tasks = this.#options.seeds.slice(0, 1).map((seed) => this.#taskOf({}, seed));
     this.#progress.show("running the scenario as it is written", 0);
     await this.#runTasks(tasks, (_, report) => {
       reports.push(report);
     });
     return reports[0];
+  }
+
+  #taskOf(settings: Settings, seed: number): PointTask {
+    const { loaded, topology, command } = this.#options;
+    return { file: loaded.file, topology, seed, command, settings };
   }
 
   async #runTasks(tasks: readonly PointTask[], onResult: (task: PointTask, report: Report) => void): Promise<void> {

@@ -3,9 +3,10 @@
 import { mkdir } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
 import { counted, formatSeconds, shellWord } from "@kvorum/base";
+import { loadTopology } from "@kvorum/cluster";
 import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/runtime/files";
 import { findScenario } from "@kvorum/scenario/find";
-import { loadScenarioFile } from "@kvorum/scenario/loading";
+import { loadOnTopology } from "@kvorum/scenario/loading";
 import { magnitudeOf, type SettingValue } from "@kvorum/scenario/settings";
 import type { SeedRange } from "@kvorum/simulator/corpus";
 import {
@@ -31,6 +32,7 @@ import { PointRunner } from "./point-runner.ts";
 
 export interface SweepOptions extends SweepQuestion, OutputOptions {
   readonly on: "live" | "sim";
+  readonly topology?: string;
   readonly seeds?: SeedRange;
   readonly out?: string;
   readonly strict?: boolean;
@@ -44,7 +46,8 @@ export async function runSweepCommand(context: CliContext, name: string, options
   await runInterruptible(context, options, async (interruption) => {
     const file = findScenario(context.directory, name);
     refusePipe(file, "a sweep");
-    const loaded = await loadScenarioFile(file);
+    const topology = options.topology === undefined ? undefined : loadTopology(context.directory, options.topology);
+    const loaded = await loadOnTopology(file, topology);
     const { scenario } = loaded;
     const { placement } = options;
     const question = {
@@ -56,7 +59,7 @@ export async function runSweepCommand(context: CliContext, name: string, options
     const { on, seeds: range = { first: scenario.seed, last: scenario.seed + DEFAULT_SEEDS[on] - 1 } } = options;
     const command = commandOf(name, options);
     const startedAtMs = performance.now();
-    const shared = { loaded, on, command, interruption, isStrict: options.strict === true };
+    const shared = { loaded, topology, on, command, interruption, isStrict: options.strict === true };
     const plan = await planSweep(loaded, question, async () => {
       await using first = new PointRunner(context, { ...shared, seeds: seedsFor(1, range) });
       return await first.runUnchanged();
@@ -167,9 +170,11 @@ function describe({ directory, paint }: CliContext, sweep: Sweep, out: string): 
   };
 }
 
-function commandOf(name: string, { vary = [], find, placement, replicas, seeds, on, strict }: SweepOptions): string {
+function commandOf(name: string, options: SweepOptions): string {
+  const { topology, vary = [], find, placement, replicas, seeds, on, strict } = options;
   const words = [
     name,
+    ...(topology === undefined ? [] : ["--topology", topology]),
     ...vary.flatMap((assignment) => ["--vary", assignment]),
     ...(find === undefined ? [] : ["--find", find]),
     ...(placement === undefined ? [] : ["--placement", ...(placement === true ? [] : [placement])]),

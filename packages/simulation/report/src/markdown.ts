@@ -72,10 +72,10 @@ function table(head: readonly string[], rows: readonly (readonly string[])[], la
   return lines.map((cells) => `| ${cells.map(escapeText).join(" | ")} |`).join("\n");
 }
 
-/** Escapes Markdown and HTML in a scenario's text. */
+/** Escapes Markdown, HTML with its entities, and GitHub's `$` for formulas in a scenario's text. */
 function escapeText(text: string): string {
   return escapeControls(text)
-    .replace(/[\\`*_[\]<>|#~]/g, (character) => `\\${character}`)
+    .replace(/[\\`*_[\]<>|#~&$]/g, (character) => `\\${character}`)
     .replaceAll("\n", " ");
 }
 

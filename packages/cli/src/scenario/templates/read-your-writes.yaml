@@ -27,8 +27,10 @@ workloads:
 timeline:
   # The replication link to Frankfurt is slow; the users' own connections are not.
   - at: 2s
-    fault: { kind: slow-link, a: "relay:europe-west3", b: us-east4, rttMs: 400 }
+    fault: { kind: slow-link, a: "relay:europe-west3", b: us-east4, rttMs: 800 }
     for: 8s
 expectations:
   - { metric: workload, workload: eventual-people, count: readYourWrites, above: 0 }
+  # Without the slow link, such a read misses the write by a millisecond or two.
+  - { metric: staleReads.stalenessMs, region: europe-west3, percentile: p50, above: 300 }
   - { metric: workload, workload: session-people, count: readYourWrites, equals: 0 }

@@ -1,7 +1,8 @@
 // Resolves a scenario name to a local or bundled file.
-import { existsSync, readdirSync } from "node:fs";
-import { basename, extname, join, resolve } from "node:path";
+import { existsSync, readdirSync, realpathSync } from "node:fs";
+import { basename, dirname, extname, join, resolve } from "node:path";
 import { KVORUM_DIRECTORY } from "@kvorum/runtime/files";
+import { SCENARIO_RULES } from "../library/scenario-rules.ts";
 
 /** The directory of the bundled scenarios. */
 export const LIBRARY_DIRECTORY: string = join(KVORUM_DIRECTORY, "scenarios");
@@ -26,6 +27,17 @@ export function findScenario(directory: string, name: string): string {
   const directories = [directory, join(directory, "scenarios"), LIBRARY_DIRECTORY];
   const candidates = directories.flatMap((place) => SUFFIXES.map((suffix) => join(place, `${name}${suffix}`)));
   return candidates.find((candidate) => existsSync(candidate)) ?? path;
+}
+
+export const BUILT_IN_NAMES: readonly string[] = Object.keys(SCENARIO_RULES);
+
+/** In a clone, the library's directory may also hold the user's own scenarios. */
+export function isBuiltIn(file: string): boolean {
+  return (
+    BUILT_IN_NAMES.includes(basename(file, extname(file))) &&
+    existsSync(file) &&
+    dirname(realpathSync(file)) === realpathSync(LIBRARY_DIRECTORY)
+  );
 }
 
 /** Valid arguments of `kvorum run` in `directory`: its scenario files, and the names of the bundled scenarios. */

@@ -22,7 +22,7 @@ import type { Scenario } from "../schema/scenario-schema.ts";
 import type { Play } from "../script/stage.ts";
 import { applySettings } from "../settings/apply-settings.ts";
 import type { Settings } from "../settings/setting-values.ts";
-import { libraryNames, MODULE_SUFFIXES } from "./find-scenario.ts";
+import { isBuiltIn, libraryNames, MODULE_SUFFIXES } from "./find-scenario.ts";
 import { importScript } from "./import-script.ts";
 import { readRateTable } from "./read-rate-table.ts";
 
@@ -43,6 +43,18 @@ export interface LoadedScenario {
   readonly text: string;
   /** Reads each file of a ramp once, so that all points of a sweep share it. */
   readonly readTable: ReadRateTable;
+  /** Set if this is a built-in scenario on other regions than its own. */
+  readonly mapping?: Mapping;
+}
+
+/** How a built-in scenario was mapped to a topology. */
+export interface Mapping {
+  /** For the reader of its results: the roles of the regions, changes of the load, and each check that was omitted. */
+  readonly notes: readonly string[];
+  /** The positions of those checks among the written ones. */
+  readonly omittedPositions: readonly number[];
+  /** Checks that were added to `scenario`. They are not in `input`, so the points of a sweep lack them. */
+  readonly linkChecks: readonly unknown[];
 }
 
 /**
@@ -64,9 +76,11 @@ export async function loadScenarioFile(file: string, mode: Cluster["mode"] = "si
     : loadYaml(file);
 }
 
-/** For another run. A script is imported again, since its variables and the application's would carry over. */
+/** For another run. A user's script is imported again, since its variables and the application's would carry over. */
 export async function reloaded(loaded: LoadedScenario, mode: Cluster["mode"]): Promise<LoadedScenario> {
-  return loaded.play === null ? loaded : await loadModule(loaded.file, mode, loaded.readTable);
+  return loaded.play === null || isBuiltIn(loaded.file)
+    ? loaded
+    : await loadModule(loaded.file, mode, loaded.readTable);
 }
 
 /** @throws KvorumError invalid_argument — an unknown path, or a value that makes the scenario invalid */

@@ -1,5 +1,6 @@
 import { parseRegion, type Region } from "@kvorum/base";
 import { type ClusterRecord, ComposeSite, HOST_SITE, PROCESS_SITE, readComposeCluster } from "@kvorum/cluster";
+import { topologyFrom } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { loadScenario } from "../run/load-scenario.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
@@ -97,4 +98,25 @@ test("requireCapabilities: with ports that change, a datacenter can be paused bu
   await expect(check(record, scenarioWith("{ at: 0s, fault: { kind: kill, target: leader } }"))).rejects.toThrow(
     "fixed ports",
   );
+});
+
+test("requireCapabilities: a fault in a region needs datacenters there", async () => {
+  const scenario = scenarioWith("{ at: 0s, fault: { kind: partition, a: asia-southeast1 } }");
+  const record = { ...PROCESSES, topology: topologyFrom("us-east4,asia-northeast1") };
+  await expect(
+    requireCapabilities({ record, primaryRegion: parseRegion("us-east4") }, { scenario, topology: PROCESSES.topology }),
+  ).rejects.toThrow("it needs datacenters in asia-southeast1, where this cluster has none");
+});
+
+test("requireCapabilities: the cluster must have the scenario's links, and emulate them", async () => {
+  const scenario = scenarioWith("{ at: 0s, fault: { kind: heal } }");
+  const links = [{ a: "asia-southeast1", b: "us-east4", bandwidthBytesPerSecond: 400_000 }];
+  const topology = topologyFrom({ extends: "deploy", links });
+  const checkOn = (record: ClusterRecord, isWanEmulated: boolean): Promise<void> =>
+    requireCapabilities({ record, primaryRegion: topology.primaryRegion, isWanEmulated }, { scenario, topology });
+  await expect(checkOn({ ...PROCESSES, topology }, true)).resolves.toBeUndefined();
+  await expect(checkOn(PROCESSES, true)).rejects.toThrow(
+    "needs bandwidthBytesPerSecond 400000, and this cluster's has",
+  );
+  await expect(checkOn({ ...PROCESSES, topology }, false)).rejects.toThrow("this cluster emulates no WAN");
 });

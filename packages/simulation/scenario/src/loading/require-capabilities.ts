@@ -5,6 +5,8 @@ import { KvorumError, type Region } from "@kvorum/base";
 import { type ClusterRecord, type FaultName, findSharedProcesses } from "@kvorum/cluster";
 import { PAUSE_MS_MAX } from "@kvorum/protocol";
 import { REGION_LEASE_MS_DEFAULT } from "@kvorum/replica";
+import { clientRegionsOf, createLatencyMatrix, datacentersOf, type Topology } from "@kvorum/wan";
+import { withClientsOf } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import type { LoadedScenario } from "./load-scenario-file.ts";
 import { sendsSignals, signalledDatacenters } from "./signalled-datacenters.ts";
@@ -13,15 +15,23 @@ import { sendsSignals, signalledDatacenters } from "./signalled-datacenters.ts";
 interface RunningCluster {
   readonly record: ClusterRecord;
   readonly primaryRegion: Region;
+  /** False if the links do not have the settings of the cluster's topology. */
+  readonly isWanEmulated?: boolean;
 }
+
+type ScenarioOnTopology = Pick<LoadedScenario, "scenario" | "topology">;
+
+const LINK_SETTINGS = ["rttMs", "lossPercent", "bandwidthBytesPerSecond"] as const;
 
 /** @throws KvorumError invalid_argument — this scenario cannot be run on this cluster, and why */
 export async function requireCapabilities(
-  { record, primaryRegion }: RunningCluster,
-  { scenario, topology }: Pick<LoadedScenario, "scenario" | "topology">,
+  { record, primaryRegion, isWanEmulated = true }: RunningCluster,
+  { scenario, topology }: ScenarioOnTopology,
 ): Promise<void> {
   const problem =
     problemOfPrimaryRegion(record, primaryRegion, topology.primaryRegion) ??
+    problemOfAbsentRegions(record.topology, { scenario, topology }) ??
+    problemOfLinks(record.topology, isWanEmulated, { scenario, topology }) ??
     (await problemOfProcessFaults(record, scenario)) ??
     problemOfSharedProcesses({ record, primaryRegion }, scenario) ??
     problemOfPauses(record, scenario) ??
@@ -39,6 +49,49 @@ function problemOfPrimaryRegion({ topology }: ClusterRecord, found: Region, want
     ? `move it with: kvorum failover --to ${wanted}`
     : `give the scenario this cluster's regions with \`topology: "${regions.join()}"\` or its topology file, or omit --cluster`;
   return found === wanted ? null : `its primary region is ${found}, not ${wanted}; ${remedy}`;
+}
+
+/** Any cloud region can hold clients, so a fault there would be injected, and affect no replica. */
+function problemOfAbsentRegions(cluster: Topology, { scenario, topology }: ScenarioOnTopology): string | null {
+  const replicaPlaces = new Set<unknown>([
+    ...scenario.timeline.flatMap((step) => (step.kind === "random" ? [] : Object.values(step.fault))),
+    ...scenario.expectations.flatMap((it) => (it.metric === "replicationLagMs" ? it.region : [])),
+  ]);
+  const absent = topology.regions.find(
+    ({ region }) => replicaPlaces.has(region) && !cluster.regions.some((it) => it.region === region),
+  );
+  return absent === undefined
+    ? null
+    : `it needs datacenters in ${absent.region}, where this cluster has none; name the cluster's regions (${regionListOf(cluster)}) in the scenario, or omit --cluster`;
+}
+
+/** A run does not change the links of a cluster's topology. Without its thin link, a scenario would pass and show nothing. */
+function problemOfLinks(
+  cluster: Topology,
+  isWanEmulated: boolean,
+  { scenario, topology }: ScenarioOnTopology,
+): string | null {
+  const own = withClientsOf(scenario, cluster);
+  const places: readonly string[] = [...clientRegionsOf(own), ...datacentersOf(own)];
+  const [wanted, found] = [createLatencyMatrix(topology), createLatencyMatrix(own)];
+  const [problem] = topology.links
+    .filter(({ a, b }) => places.includes(a) && places.includes(b))
+    .flatMap((link) =>
+      LINK_SETTINGS.filter((setting) => link[setting] !== undefined).flatMap((setting) => {
+        const [value, actual] = [wanted, found].map((matrix) => matrix.settings(link.a, link.b)[setting]);
+        // Without emulation, round trips are real, and a topology's own are only a description of them.
+        const isMissing = isWanEmulated ? value !== actual : setting !== "rttMs" || value !== actual;
+        const has = isWanEmulated ? `this cluster's has ${Math.round(actual ?? 0)}` : "this cluster emulates no WAN";
+        return isMissing ? `its link between ${link.a} and ${link.b} needs ${setting} ${value}, and ${has}` : [];
+      }),
+    );
+  return problem === undefined
+    ? null
+    : `${problem}; omit --cluster to run it on a new cluster, where a built-in scenario takes --topology ${regionListOf(cluster)}`;
+}
+
+function regionListOf({ primaryRegion, regions }: Topology): string {
+  return [...new Set([primaryRegion, ...regions.map(({ region }) => region)])].join();
 }
 
 async function problemOfProcessFaults(record: ClusterRecord, { timeline }: Scenario): Promise<string | null> {

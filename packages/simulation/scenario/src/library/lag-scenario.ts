@@ -1,12 +1,11 @@
 // The built-in scenario replication-lag for any topology. Its file in scenarios/ is the case of `deploy`.
 import { formatList } from "@kvorum/base";
-import type { ScenarioInput } from "@kvorum/scenario";
 import { createLatencyMatrix, placeOf, type Topology, votersOf } from "@kvorum/wan";
+import type { ScenarioInput } from "../schema/scenario-fields.ts";
+import { PROCESSING_MS } from "./map-bounds.ts";
 
 type Expectation = NonNullable<ScenarioInput["expectations"]>[number];
 
-/** What processes on a laptop may add to the time on the links, in ms. Between nearby regions it exceeds the round trip. */
-const PROCESSING_MS = { local: 9, replicated: 25 };
 /** With a shorter round trip, a run may have no stale read by chance. */
 const STALE_RTT_MS_MIN = 100;
 
