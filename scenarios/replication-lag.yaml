@@ -8,7 +8,7 @@
 #   - replication lag is about half a round trip, since a committed entry crosses the ocean once;
 #   - clients in Singapore sometimes read values that Virginia has already overwritten; each stale read is counted.
 #
-# `kvorum demo --topology` and `kvorum run --cluster` derive its workloads and expectations from their own regions.
+# With --topology or --cluster, its workloads and expectations are derived from those regions.
 name: replication-lag
 title: Replication lag from us-east4 to Frankfurt and Singapore
 description: >-

@@ -47,3 +47,7 @@ test("renderMarkdown: a check whose released name is a paraphrase appears under 
   expect(text).toContain("- run: completed: 1 of 3 are off");
   expect(text).not.toContain("went to its end");
 });
+
+test("renderMarkdown: an entity or a formula in a scenario's text stays text", () => {
+  expect(renderMarkdown({ ...SAMPLE_REPORT, title: "R&amp;D from $1 to $2" })).toContain("R\\&amp;D from \\$1 to \\$2");
+});
