@@ -1,4 +1,4 @@
-// Two users on two continents share a shopping cart: a scenario that YAML cannot express.
+// Two users in two regions share a shopping cart: a scenario that YAML cannot express.
 //
 // Ada in Virginia and Chen in Singapore add items to a shared cart by read-modify-write. Without a check, Chen's write
 // silently overwrites what Ada added since his read, although every write is acknowledged. With a versionstamp check

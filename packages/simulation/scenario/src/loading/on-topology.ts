@@ -51,9 +51,12 @@ export function onTopology(
   { isWanEmulated = true }: { readonly isWanEmulated?: boolean } = {},
 ): LoadedScenario {
   const { file, play, readTable } = loaded;
-  if (hasSameRegions(given, loaded.topology)) {
-    const topology = withOwnSettings(loaded, given, loaded.topology.links);
-    return { ...loaded, topology: withClientsOf(loaded.scenario, topology) };
+  const unmapped = withOwnSettings(loaded, given, loaded.topology.links);
+  if (
+    hasSameRegions(given, loaded.topology) &&
+    unmapped.profile.serviceTimeMs === loaded.topology.profile.serviceTimeMs
+  ) {
+    return { ...loaded, topology: withClientsOf(loaded.scenario, unmapped) };
   }
   const written = loaded.input as WrittenScenario;
   const rule = mustExist(SCENARIO_RULES[basename(file, extname(file))], "the rule of a built-in scenario");

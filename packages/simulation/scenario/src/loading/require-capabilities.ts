@@ -31,7 +31,7 @@ export async function requireCapabilities(
   const problem =
     problemOfPrimaryRegion(record, primaryRegion, topology.primaryRegion) ??
     problemOfAbsentRegions(record.topology, { scenario, topology }) ??
-    problemOfLinks(record.topology, isWanEmulated, { scenario, topology }) ??
+    problemOfLinks(record.topology, isWanEmulated || record.site.kind === "hosts", { scenario, topology }) ??
     (await problemOfProcessFaults(record, scenario)) ??
     problemOfSharedProcesses({ record, primaryRegion }, scenario) ??
     problemOfPauses(record, scenario) ??
@@ -65,10 +65,13 @@ function problemOfAbsentRegions(cluster: Topology, { scenario, topology }: Scena
     : `it needs datacenters in ${absent.region}, where this cluster has none; name the cluster's regions (${regionListOf(cluster)}) in the scenario, or omit --cluster`;
 }
 
-/** A run does not change the links of a cluster's topology. Without its thin link, a scenario would pass and show nothing. */
+/**
+ * A run does not change the links of a cluster's topology. Without its thin link, a scenario would pass and show nothing.
+ * @param hasLinks whether the cluster emulates its topology's links, or they describe its real ones
+ */
 function problemOfLinks(
   cluster: Topology,
-  isWanEmulated: boolean,
+  hasLinks: boolean,
   { scenario, topology }: ScenarioOnTopology,
 ): string | null {
   const own = withClientsOf(scenario, cluster);
@@ -79,9 +82,8 @@ function problemOfLinks(
     .flatMap((link) =>
       LINK_SETTINGS.filter((setting) => link[setting] !== undefined).flatMap((setting) => {
         const [value, actual] = [wanted, found].map((matrix) => matrix.settings(link.a, link.b)[setting]);
-        // Without emulation, round trips are real, and a topology's own are only a description of them.
-        const isMissing = isWanEmulated ? value !== actual : setting !== "rttMs" || value !== actual;
-        const has = isWanEmulated ? `this cluster's has ${Math.round(actual ?? 0)}` : "this cluster emulates no WAN";
+        const isMissing = value !== actual || (!hasLinks && setting !== "rttMs");
+        const has = hasLinks ? `this cluster's has ${Math.round(actual ?? 0)}` : "this cluster emulates no WAN";
         return isMissing ? `its link between ${link.a} and ${link.b} needs ${setting} ${value}, and ${has}` : [];
       }),
     );
