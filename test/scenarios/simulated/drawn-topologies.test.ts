@@ -105,7 +105,10 @@ test.for(SEEDS)("topology %i: every built-in scenario passes, or is refused befo
   const names = libraryNames().filter((name) => SELECTED.test(name));
   for (const name of names.filter((it) => TIED.includes(it))) {
     const { exitCode, stderr } = await workplace.run("run", name, "--on", "sim", "--topology", regions.join());
-    expect([exitCode, stderr]).toEqual([2, expect.stringMatching(`^kvorum: scenario ${name} cannot run on .*: it `)]);
+    expect([exitCode, stderr]).toEqual([
+      2,
+      expect.stringMatching(`^kvorum: scenario ${name} cannot be run on .*: it `),
+    ]);
   }
   const others = names.filter((it) => !TIED.includes(it));
   const reports = await runAll(workplace, others, "--topology", regions.join(), "--seeds", `${seed}..${seed}`);

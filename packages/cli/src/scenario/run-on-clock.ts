@@ -127,6 +127,10 @@ async function runWatched(
 ): Promise<Report> {
   const options = { ...runOptions(run), cluster };
   const { loaded, onPage, onProgress, onMessage = () => {} } = run;
+  // The report has them too, but a live run takes time, and may inject faults into the user's cluster.
+  for (const note of loaded.mapping?.notes ?? []) {
+    run.onWarning?.(note);
+  }
   if (onPage === undefined || !isPageWanted()) {
     return withMappingNotes(await execute(options), loaded);
   }

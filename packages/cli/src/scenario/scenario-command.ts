@@ -63,10 +63,6 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
     if (note !== null) {
       warn(note);
     }
-    // The report has them too, but a live run takes time, and may inject faults into the user's cluster.
-    for (const line of options.on === "live" ? (loaded.mapping?.notes ?? []) : []) {
-      context.stderr.write(`${line}\n`);
-    }
     interruption.signal.addEventListener("abort", () => warn(INTERRUPTED));
     const run: ClockedRun = {
       loaded,

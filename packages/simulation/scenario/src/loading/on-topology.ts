@@ -62,7 +62,7 @@ export function onTopology(
   const rule = mustExist(SCENARIO_RULES[basename(file, extname(file))], "the rule of a built-in scenario");
   const obstacle = findObstacle(written, rule, given);
   if (obstacle !== null) {
-    throw new KvorumError("invalid_argument", `scenario ${written.name} cannot run on ${given.name}: ${obstacle}`, {
+    throw new KvorumError("invalid_argument", `scenario ${written.name} cannot be run on ${given.name}: ${obstacle}`, {
       remedy: "omit --topology and --cluster, to run it on its own regions",
     });
   }

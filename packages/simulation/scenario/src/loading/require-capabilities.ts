@@ -5,9 +5,10 @@ import { KvorumError, type Region } from "@kvorum/base";
 import { type ClusterRecord, type FaultName, findSharedProcesses } from "@kvorum/cluster";
 import { PAUSE_MS_MAX } from "@kvorum/protocol";
 import { REGION_LEASE_MS_DEFAULT } from "@kvorum/replica";
-import { clientRegionsOf, createLatencyMatrix, datacentersOf, type Topology } from "@kvorum/wan";
+import { CLOUD_REGIONS, clientRegionsOf, createLatencyMatrix, datacentersOf, type Topology } from "@kvorum/wan";
 import { withClientsOf } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
+import { isBuiltIn } from "./find-scenario.ts";
 import type { LoadedScenario } from "./load-scenario-file.ts";
 import { sendsSignals, signalledDatacenters } from "./signalled-datacenters.ts";
 
@@ -26,7 +27,7 @@ const LINK_SETTINGS = ["rttMs", "lossPercent", "bandwidthBytesPerSecond"] as con
 /** @throws KvorumError invalid_argument — this scenario cannot be run on this cluster, and why */
 export async function requireCapabilities(
   { record, primaryRegion, isWanEmulated = true }: RunningCluster,
-  { scenario, topology }: ScenarioOnTopology,
+  { scenario, topology, file }: ScenarioOnTopology & { readonly file?: string },
 ): Promise<void> {
   const problem =
     problemOfPrimaryRegion(record, primaryRegion, topology.primaryRegion) ??
@@ -39,8 +40,15 @@ export async function requireCapabilities(
     problemOfRegionLease(record, scenario) ??
     problemOfOpenOperations(record, scenario);
   if (problem !== null) {
-    throw new KvorumError("invalid_argument", `scenario ${scenario.name} cannot be run on ${record.id}: ${problem}`);
+    throw new KvorumError("invalid_argument", `scenario ${scenario.name} cannot be run on ${record.id}: ${problem}`, {
+      ...(file !== undefined && isBuiltIn(file) && { remedy: newClusterRemedy(scenario, record.topology) }),
+    });
   }
+}
+
+function newClusterRemedy({ name }: Scenario, cluster: Topology): string {
+  const hasCodes = cluster.regions.every(({ region }) => CLOUD_REGIONS.includes(region));
+  return `to run it on a new cluster of these regions: kvorum run ${name} --topology ${hasCodes ? regionListOf(cluster) : "TOPOLOGY_FILE"}`;
 }
 
 function problemOfPrimaryRegion({ topology }: ClusterRecord, found: Region, wanted: Region): string | null {
@@ -87,9 +95,7 @@ function problemOfLinks(
         return isMissing ? `its link between ${link.a} and ${link.b} needs ${setting} ${value}, and ${has}` : [];
       }),
     );
-  return problem === undefined
-    ? null
-    : `${problem}; omit --cluster to run it on a new cluster, where a built-in scenario takes --topology ${regionListOf(cluster)}`;
+  return problem === undefined ? null : `${problem}; omit --cluster, or start the cluster with that link`;
 }
 
 function regionListOf({ primaryRegion, regions }: Topology): string {
