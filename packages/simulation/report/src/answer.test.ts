@@ -1,7 +1,10 @@
 import { expect, test } from "vitest";
 import { answerOf, paragraphText } from "./answer.ts";
+import { renderReportPage } from "./html/report-page.ts";
+import { renderMarkdown } from "./markdown.ts";
 import type { RegionRow } from "./region-schema.ts";
 import type { Report } from "./report.ts";
+import { formatReportTable } from "./report-table.ts";
 import { detailsOf } from "./summary.ts";
 import { SAMPLE_REPORT, SINGAPORE, VIRGINIA } from "./testing/sample-report.ts";
 
@@ -139,4 +142,15 @@ test.for([
   const report = { ...CALM, faults: SAMPLE_REPORT.faults, outages };
   expect(/election began/i.test(textOf(report).join(" "))).toBe(isStated);
   expect(detailsOf(report)[0]?.lines[0]?.includes("detect")).toBe(isStated);
+});
+
+test("answerOf: the first paragraph says that the machine was busy, in every format", () => {
+  const report = { ...CALM, busy: "this machine was busy (10 % of its timers were 40.0 ms late or more)" };
+  const caveat = "These times and stale reads are unreliable: this machine was busy.";
+  expect(textOf(report)).toEqual([`${caveat} ${textOf(CALM)[0]}`]);
+  expect(formatReportTable(report, { color: false, width: 100, details: false })).toContain(
+    `${caveat}\nFrom Singapore`,
+  );
+  expect(renderMarkdown(report)).toContain(`**${caveat} From Singapore`);
+  expect(renderReportPage(report)).toContain(`${caveat} From Singapore`);
 });

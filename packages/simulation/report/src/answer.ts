@@ -15,6 +15,7 @@ import { comparedPhasesOf, mediansOf } from "./medians.ts";
 import { REGION_METRICS, regionOf } from "./metrics.ts";
 import type { PhaseRow, RampFileRow, Report } from "./report.ts";
 import { findResult, type Result } from "./results.ts";
+import { ownWriteSentences } from "./serving-replicas.ts";
 import { bottleneckLine } from "./summary.ts";
 import { formatTimeAbove, type TimeAboveRow, thresholdText, timeAboveSubject } from "./time-above.ts";
 import type { FaultRow } from "./trace-schema.ts";
@@ -23,6 +24,8 @@ import { formatRange, rangeOf } from "./uncertainty.ts";
 export interface Paragraph extends EpisodeText {
   /** Absent if it describes no episode. */
   readonly episode?: Episode;
+  /** Of the first paragraph: why none of the report's numbers can be taken at face value. It precedes the headline. */
+  readonly caveat?: string;
 }
 
 /** A median has changed between phases if it differs by this factor, and by this much in its unit: ms or percent. */
@@ -34,6 +37,16 @@ const CHANGES_NAMED_MAX = 2;
 
 /** The worst first. Unless `isComplete`, only the first few episodes are included. */
 export function answerOf(report: Report, { isComplete }: { readonly isComplete: boolean }): readonly Paragraph[] {
+  // The measurement behind the cause follows the medians.
+  const caveat = report.busy && `These times and stale reads are unreliable: ${report.busy.replace(/ \(.*/, "")}.`;
+  return paragraphsOf(report, isComplete).map((it, i) => (i === 0 && caveat ? { ...it, caveat } : it));
+}
+
+export function paragraphText({ caveat = "", headline, detail }: Omit<Paragraph, "episode">): string {
+  return [caveat, headline, detail].filter((text) => text !== "").join(" ");
+}
+
+function paragraphsOf(report: Report, isComplete: boolean): readonly Paragraph[] {
   const episodes = episodesOf(report);
   const shown = isComplete ? episodes : episodes.slice(0, EPISODES_SHOWN_MAX);
   const omitted = episodes.length - shown.length;
@@ -59,16 +72,13 @@ export function answerOf(report: Report, { isComplete }: { readonly isComplete: 
     ...sessionSentences(report, cite),
     ...latencySentences(report, episodes, cite),
     unaffectedSentence(report, episodes, cite),
+    ...ownWriteSentences(report.regions, report.servedBy ?? [], cite),
   ].filter((sentence) => sentence !== "");
   const [headline = ""] = leading.length === 0 ? sentences.splice(0, 1) : [];
   sentences.push(...(report.rampFiles ?? []).map((ramp) => rampFileSentence(ramp, cite)));
   return headline === "" && sentences.length === 0
     ? leading
     : [...leading, { headline, detail: sentences.join(" "), results: cite.results }];
-}
-
-export function paragraphText({ headline, detail }: EpisodeText): string {
-  return `${headline} ${detail}`.trim();
 }
 
 /** Typical latencies would misrepresent a run in which an episode has affected clients. */

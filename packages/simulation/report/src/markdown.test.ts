@@ -6,7 +6,7 @@ const TEXT = renderMarkdown(SAMPLE_REPORT);
 
 test("renderMarkdown: verdict first, then the answer, then failures", () => {
   expect(TEXT.split("\n")[0]).toBe(
-    "## ❌ Lag & \\<staleness\\>: 1 of 2 checks failed. 3 of 611 operations failed (0.49%).",
+    "## ❌ Lag \\& \\<staleness\\>: 1 of 2 checks failed. 3 of 611 operations failed (0.49%).",
   );
   expect(TEXT).toMatch(/\*\*3 acknowledged writes were lost.*\*\*Failed\*\*/s);
   expect(TEXT).toContain("- links: every median within max(1 ms, 2 %) of its configuration: 1 of 3 are off");

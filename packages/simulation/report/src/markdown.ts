@@ -1,7 +1,7 @@
 // A run as Markdown, for a CI job summary or a comment: verdict, answer, medians, failed checks, collapsed details, and how to reproduce it.
 
 import { escapeControls } from "@kvorum/base";
-import { answerOf } from "./answer.ts";
+import { answerOf, paragraphText } from "./answer.ts";
 import { resultText } from "./cells.ts";
 import { checkTitle } from "./check-title.ts";
 import { exceptionLines, functionsTable, statusLines } from "./functions.ts";
@@ -18,9 +18,10 @@ export function renderMarkdown(report: Report): string {
   const sections = [
     `## ${isReportOk(report) ? passedMark : "❌"} ${escapeText(report.title)}: ${verdictOf(report)}`,
     escapeText(report.description),
-    ...answerOf(report, { isComplete: true }).map(({ headline, detail }) =>
-      `${headline === "" ? "" : `**${escapeText(headline)}**`} ${escapeText(detail)}`.trim(),
-    ),
+    ...answerOf(report, { isComplete: true }).map(({ detail, ...lead }) => {
+      const bold = paragraphText({ ...lead, detail: "" });
+      return `${bold === "" ? "" : `**${escapeText(bold)}**`} ${escapeText(detail)}`.trim();
+    }),
     report.aborted ? "The run was stopped early; its results are partial." : "",
     functions === null ? "" : table(functions.head, functions.rows, functions.labels),
     ...statusLines(report).map(escapeText),

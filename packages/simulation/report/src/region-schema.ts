@@ -106,3 +106,19 @@ export const regionSchema = z
   })
   .readonly();
 export type RegionRow = z.output<typeof regionSchema>;
+
+/** The eventual reads of a client region that one replica served. */
+export const servingReplicaSchema = z
+  .strictObject({
+    /** Of the clients. */
+    region: z.string(),
+    datacenter: z.string(),
+    reads: countOf,
+    /** The reads that are certain to have been stale, and those that can have been. */
+    staleMin: countOf,
+    staleMax: countOf,
+    /** From a stale read until this replica had applied every version that the read missed. Only of the reads for which that is known. */
+    freshAfterMs: distributionSchema,
+  })
+  .readonly();
+export type ServingReplica = z.output<typeof servingReplicaSchema>;

@@ -51,7 +51,8 @@ export function formatReportTable(report: Report, { color, width, details }: Rep
   ]);
   const troubles = report.regions.flatMap((row) => troublesOf(row).map((trouble) => `${row.region}: ${trouble}`));
   const results = [
-    answerOf(report, { isComplete: details }).flatMap(({ headline, detail }) => [
+    answerOf(report, { isComplete: details }).flatMap(({ caveat = "", headline, detail }) => [
+      ...painted("yellow", [caveat]),
       ...painted("bold", [headline]),
       ...wrap(detail, look.columns),
     ]),

@@ -5,7 +5,7 @@ import { z } from "zod";
 import { answerSchema } from "./citations.ts";
 import { countOf, distributionSchema, ms } from "./distribution-schema.ts";
 import { functionMetricsSchema, functionSchema, otherOperationsSchema } from "./function-schema.ts";
-import { regionMetricsSchema, regionSchema } from "./region-schema.ts";
+import { regionMetricsSchema, regionSchema, servingReplicaSchema } from "./region-schema.ts";
 import { seriesSchema } from "./series-schema.ts";
 import { timeAboveSchema } from "./time-above.ts";
 import {
@@ -294,6 +294,8 @@ export const reportSchema = z
     /** Set beside `functions`, except by release 0.7, which counted each call of a function as an operation. */
     otherOperations: z.array(otherOperationsSchema).readonly().optional(),
     series: seriesSchema,
+    /** The eventual reads of each client region, by the replica that served them. Absent from a sampled run, and from the reports of earlier releases. */
+    servedBy: z.array(servingReplicaSchema).readonly().optional(),
     staleGroups: z.array(staleGroupSchema).readonly(),
     spaceTimes: z.array(spaceTimeSchema).readonly(),
     checks: z.array(checkSchema).readonly(),
@@ -329,6 +331,7 @@ export type Measured = Pick<
   | "functions"
   | "otherOperations"
   | "series"
+  | "servedBy"
   | "staleGroups"
   | "spaceTimes"
 >;

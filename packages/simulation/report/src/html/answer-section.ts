@@ -1,7 +1,7 @@
 // The top of the page: the answer in words, and the tables of functions and medians.
 
 import { type Markup, markup, regionClass, ScrollArea } from "@kvorum/drawing";
-import { answerOf, type Paragraph } from "../answer.ts";
+import { answerOf, type Paragraph, paragraphText } from "../answer.ts";
 import { resultText } from "../cells.ts";
 import { exceptionLines, functionsTable, statusLines } from "../functions.ts";
 import { EPISODES_SHOWN_MAX } from "../limits.ts";
@@ -27,7 +27,8 @@ export function episodesSection(report: Report): Markup | null {
 
 function paragraphsOf(paragraphs: readonly Paragraph[]): readonly Markup[] {
   const episodes = paragraphs.flatMap(({ episode }) => episode ?? []);
-  return paragraphs.map(({ headline, detail, episode }) => {
+  return paragraphs.map(({ detail, episode, ...lead }) => {
+    const headline = paragraphText({ ...lead, detail: "" });
     const label = episode && markup`<span class="episode">${episodeLabel(episodes.indexOf(episode))}</span> `;
     return markup`<p>${label ?? null}${headline === "" ? null : markup`<strong>${unbroken(headline)}</strong> `}${unbroken(detail)}</p>`;
   });

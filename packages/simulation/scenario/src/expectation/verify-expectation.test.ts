@@ -260,3 +260,19 @@ test("verifyExpectation: a sampled percentile among the failures passes only if 
   expect(verifyAbove(200).ok).toBe(true);
   expect(verifyAbove(1_000)).toMatchObject({ ok: false, detail: expect.stringContaining("the sample cannot decide") });
 });
+
+test.for([
+  [{ visibleMs: 0, readMs: 4 }, "inconclusive"],
+  [{ visibleMs: 20, readMs: 3_080 }, "inconclusive"],
+  [{ visibleMs: 110, readMs: 4 }, "passed"],
+] as const)("verifyExpectation: a busy machine may have shortened the time to visible: %j", ([measured, outcome]) => {
+  const row = {
+    ...SINGAPORE,
+    timeToVisibleMs: { ...SINGAPORE.writeMs, p50: measured.visibleMs },
+    eventualReadMs: { ...SINGAPORE.eventualReadMs, p50: measured.readMs },
+  };
+  const expectation = expectationSchema.parse({ ...ASIA, metric: "timeToVisibleMs", below: 220 });
+  const metrics = { ...MEASURED, report: { ...SAMPLE_REPORT, regions: [row] } };
+  expect(outcomeOf(verifyExpectation(expectation, metrics))).toBe("passed");
+  expect(outcomeOf(verifyExpectation(expectation, { ...metrics, busy: BUSY }))).toBe(outcome);
+});

@@ -39,7 +39,7 @@ export function formatExpectation(expectation: Expectation): string {
 
 /**
  * One check per expectation. It fails if the metric was not measured, or if missing data or sampling could put it out of bounds. It is
- * inconclusive if scheduling delay explains the miss, or if it may pass only because a stall hid samples.
+ * inconclusive if scheduling delay explains the miss, or if it may pass only because of that delay or because a stall hid samples.
  */
 export function verifyExpectation(expectation: Expectation, metrics: CheckedMetrics): Check {
   const check = verifyMeasured(expectation, metrics);
@@ -87,7 +87,11 @@ function verifyMeasured(expectation: Expectation, metrics: CheckedMetrics): Chec
     return { name, ok: missed === undefined, detail: `${state} when the load ended` };
   }
   if (missed === undefined) {
-    return { name, ok: true, detail: foundText };
+    const check = { name, ok: true, detail: foundText };
+    const { busy } = metrics;
+    return busy !== null && mayPassByDelay(expectation, { found, bounds }, metrics)
+      ? leaveUnchecked(check, busy)
+      : check;
   }
   const offBy = unit.format(Math.abs(found - missed.limit(found)));
   const check = { name, ok: false, detail: `${foundText}, which misses ${missed.text} by ${offBy}` };
@@ -120,6 +124,27 @@ function findCaveat({
   return samples?.caveats.includes("few_samples")
     ? { kind: "few_samples", text: `only ${formatCount(samples.count, "sample")}` }
     : undefined;
+}
+
+/** On a busy machine a client gets its acknowledgement late, when the write has already travelled. That shortens what is measured from it. */
+function mayPassByDelay(
+  expectation: Expectation,
+  { found, bounds }: { readonly found: number; readonly bounds: readonly Bound[] },
+  { report, scheduling }: CheckedMetrics,
+): boolean {
+  const row = report.regions.find(({ region }) => "region" in expectation && region === expectation.region);
+  if (expectation.metric === "visibleShare") {
+    return row?.timeToVisibleMs?.p50 === 0 && bounds.some(({ holds }) => !holds(0));
+  }
+  const percentile = PERCENTILES.find((it) => "percentile" in expectation && it === expectation.percentile);
+  if (!FROM_ACKNOWLEDGEMENT.includes(expectation.metric) || percentile === undefined) {
+    return false;
+  }
+  const estimatedMs = scheduling === null ? 0 : addedMsOf(scheduling, expectation.metric, percentile);
+  // The estimate does not cover queues, which a local read shows. A result of 0 was cut off, by any amount.
+  const hiddenMs =
+    found === 0 ? Infinity : Math.max(SCHEDULING_ESTIMATE_MARGIN * estimatedMs, row?.eventualReadMs.p50 ?? 0);
+  return bounds.some(({ holds }) => !holds(found + hiddenMs));
 }
 
 /** How the machine explains a miss; null if it does not. @param excess above the bound; negative: below it */

@@ -61,7 +61,7 @@ test("onTopology: titles and phases name the real places, or the regions if two 
 test("onTopology: on a short round trip, a local write still fails the check on a remote one", async () => {
   const links = [{ a: "us-east4", b: "europe-west3", rttMs: 26 }];
   expect(checksOf(await load("planned-failover", { extends: "deploy", links }))).toContain(
-    "europe-west3 in in-virginia writeMs p50 > 17 and < 57 ms",
+    "europe-west3 in in-virginia writeMs p50 > 17 and < 59 ms",
   );
 });
 

@@ -10,6 +10,8 @@ export interface Missed {
   readonly versions: number;
   /** Since the commit of the first; 0 if there is none. */
   readonly stalenessMs: number;
+  /** The position of the last in the history; -1 if there is none, or it is unknown. */
+  readonly last: number;
 }
 
 export class MissedVersions {
@@ -43,12 +45,12 @@ export class MissedVersions {
   atMost(read: EventualRead, servedAtMs: number): Missed {
     const missed = this.#find(read, servedAtMs, "earliestMs");
     return read.index < this.#history.base.index
-      ? { versions: Math.max(1, missed.versions), stalenessMs: Infinity }
+      ? { versions: Math.max(1, missed.versions), stalenessMs: Infinity, last: -1 }
       : missed;
   }
 
   #find(read: EventualRead, servedAtMs: number, bound: CommitBound): Missed {
-    let [versions, first] = [0, Infinity];
+    let [versions, first, last] = [0, Infinity, -1];
     for (const span of this.#history.missedBy(read, servedAtMs, bound)) {
       const dropped = keyTextOf(journalKeyOf(read.database, new Uint8Array(0)));
       const keys = new Set([
@@ -61,10 +63,11 @@ export class MissedVersions {
         const count = countBefore(writes, (at) => at < span.to, from) - from;
         versions += count;
         first = count > 0 ? Math.min(first, writes[from] ?? first) : first;
+        last = count > 0 ? Math.max(last, writes[from + count - 1] ?? last) : last;
       }
     }
     const stalenessMs = servedAtMs - (this.#history.commits[first]?.[bound] ?? servedAtMs);
-    return { versions: Math.min(versions, MISSED_VERSIONS_MAX), stalenessMs };
+    return { versions: Math.min(versions, MISSED_VERSIONS_MAX), stalenessMs, last };
   }
 
   /** Includes the range's keys that the span wrote. Looks at whichever is shorter, the span or the range. */

@@ -1,11 +1,13 @@
 // Lag and stale reads per region, for each recorded phase and for the whole run. An entry counts in the phase of its commit, and a
 // read in the phase in which it was served.
-import type { Region } from "@kvorum/base";
+import { countBefore, type DatacenterId, type Region } from "@kvorum/base";
+import { DurationHistogram } from "@kvorum/measurements";
+import type { Report } from "@kvorum/report";
 import type { EventualRead } from "../recording/eventual-reads.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 import { BoundedDurations } from "./bounded-durations.ts";
 import type { Commit, CommitHistory } from "./commit-history.ts";
-import { MissedVersions } from "./missed-versions.ts";
+import { type Missed, MissedVersions } from "./missed-versions.ts";
 import type { ReplicaRecord } from "./replica-record.ts";
 import type { RunRecord } from "./run-record.ts";
 
@@ -19,10 +21,19 @@ export class RegionTally {
   versionsMissedMax = 0;
 }
 
+/** The eventual reads of one client region that one replica served. */
+class ServedTally {
+  readonly freshAfter = new DurationHistogram();
+  reads = 0;
+  staleMin = 0;
+  staleMax = 0;
+}
+
 export class RegionTallies {
   readonly #record: RunRecord;
   readonly #plan: RunPlan;
   readonly #tallies = new Map<string, RegionTally>();
+  readonly #served = new Map<Region, Map<DatacenterId, ServedTally>>();
 
   constructor(record: RunRecord, plan: RunPlan, reads: readonly EventualRead[]) {
     this.#record = record;
@@ -37,6 +48,20 @@ export class RegionTallies {
     const tally = this.#tallies.get(key) ?? new RegionTally();
     this.#tallies.set(key, tally);
     return tally;
+  }
+
+  /** Of the whole run. */
+  get servedBy(): NonNullable<Report["servedBy"]> {
+    return [...this.#served]
+      .flatMap(([region, tallies]) =>
+        [...tallies].map(([datacenter, { freshAfter, ...counts }]) => ({
+          region,
+          datacenter,
+          ...counts,
+          freshAfterMs: freshAfter.distribution(),
+        })),
+      )
+      .sort((a, b) => (`${a.region} ${a.datacenter}` < `${b.region} ${b.datacenter}` ? -1 : 1));
   }
 
   #countLags(): void {
@@ -67,7 +92,13 @@ export class RegionTallies {
         missed.atLeast(read, Math.min(servedAtMs ?? sentAtMs, others[0] ?? Infinity)),
         missed.atMost(read, Math.max(servedAtMs ?? answeredAtMs, others.at(-1) ?? -Infinity)),
       ];
-      for (const tally of this.#at(read.region, servedAtMs ?? answeredAtMs)) {
+      const tallies = this.#at(read.region, servedAtMs ?? answeredAtMs);
+      if (tallies.length > 0) {
+        const isExact = servedAtMs !== undefined && least.last === most.last;
+        const freshAfterMs = isExact ? this.#freshAfterMs(replicas.get(read.datacenter), most.last, servedAtMs) : null;
+        this.#countServed(read, { least, most, freshAfterMs });
+      }
+      for (const tally of tallies) {
         tally.reads += 1;
         tally.staleMin += least.versions > 0 ? 1 : 0;
         if (most.versions > 0) {
@@ -77,6 +108,37 @@ export class RegionTallies {
         }
       }
     }
+  }
+
+  #countServed(
+    { region, datacenter }: EventualRead,
+    { least, most, freshAfterMs }: Record<"least" | "most", Missed> & { readonly freshAfterMs: number | null },
+  ): void {
+    const tallies = this.#served.get(region) ?? new Map<DatacenterId, ServedTally>();
+    const tally = tallies.get(datacenter) ?? new ServedTally();
+    this.#served.set(region, tallies.set(datacenter, tally));
+    tally.reads += 1;
+    tally.staleMin += least.versions > 0 ? 1 : 0;
+    tally.staleMax += most.versions > 0 ? 1 : 0;
+    if (freshAfterMs !== null) {
+      tally.freshAfter.record(freshAfterMs);
+    }
+  }
+
+  /**
+   * How long after a read the replica applied the commit at this position. Null if that is unknown, or if it had applied it before,
+   * as under the adversary.
+   */
+  #freshAfterMs(replica: ReplicaRecord | undefined, position: number, servedAtMs: number): number | null {
+    const { history, endMs } = this.#record;
+    const commit = history.commits[position];
+    if (replica === undefined || commit === undefined || commit.isAbandoned) {
+      return null;
+    }
+    const steps = replica.steps.furthest;
+    const atMs = steps[countBefore(steps, (step) => !history.covers(step, commit))]?.atMs ?? Number.NEGATIVE_INFINITY;
+    const hasGap = replica.gapsUntil(endMs).some((gap) => gap.fromMs < atMs && history.covers(gap.through, commit));
+    return atMs < servedAtMs || hasGap ? null : atMs - servedAtMs;
   }
 
   #at(region: Region, atMs: number): readonly RegionTally[] {

@@ -233,6 +233,7 @@ function measureMetrics(context: MetricContext): Omit<Measured, "topology" | "fa
       replicas: samples.replicas,
       exposure: exposureSeriesOf(record, plan),
     },
+    servedBy: tallies.servedBy,
     staleGroups: spaceTimeTraces.staleGroups,
     spaceTimes: spaceTimeTraces.spaceTimes,
   };
