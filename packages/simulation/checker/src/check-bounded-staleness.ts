@@ -1,4 +1,5 @@
-// Bounded staleness: a read with bound b sees every write acknowledged at least b before its invocation.
+// Bounded staleness: a read with bound b sees every write acknowledged at least b before its invocation. The age that a
+// read reports is such a bound too.
 import { countBefore } from "@kvorum/base";
 import { type CommittedHistory, decidableReads } from "./committed-history.ts";
 import { type CompletedOperation, describeOperation } from "./completed-operation.ts";
@@ -29,6 +30,35 @@ export function checkBoundedStaleness(history: CommittedHistory, { clockErrorMs 
       const ageMs = (operation.invokedAtNs - newest.commit.completedAtNs) / 1e6;
       builder.violate(
         `${describeOperation(operation)} with bound ${maxStalenessMs} ms missed ${describeOperation(newest.commit)}, which had been acknowledged ${ageMs.toFixed(3)} ms before`,
+        operation,
+        newest.commit,
+      );
+    }
+  }
+  return builder.verdict();
+}
+
+/**
+ * Checks that no read reports a lower age than the time since the acknowledgement of a write that it missed. An unknown age claims
+ * nothing. Precondition: the history has a single clock.
+ * @param clockDriftShareMax how much slower than that clock a replica's may run
+ */
+export function checkReportedAges(history: CommittedHistory, clockDriftShareMax: number): Verdict {
+  const builder = new VerdictBuilder("reported-age");
+  const acknowledged = new Acknowledgements(history);
+  for (const operation of history.operations) {
+    const { provenance, level, invokedAtNs, servedAtNs } = operation;
+    if (provenance?.ageMs == null || operation.outcome !== "ok") {
+      continue;
+    }
+    builder.countChecked();
+    // A read that the leader has confirmed reports 0, and may miss what was acknowledged while it was in flight.
+    const atNs = provenance.ageMs === 0 && level !== "eventual" ? invokedAtNs : (servedAtNs ?? invokedAtNs);
+    const newest = acknowledged.newestBefore(atNs - provenance.ageMs * (1 + clockDriftShareMax) * 1e6);
+    if (newest !== null && !shows(operation, newest.position, history)) {
+      const ageMs = (atNs - newest.commit.completedAtNs) / 1e6;
+      builder.violate(
+        `${describeOperation(operation)} at ${provenance.datacenter} reported an age of ${provenance.ageMs.toFixed(3)} ms, but missed ${describeOperation(newest.commit)}, which had been acknowledged ${ageMs.toFixed(3)} ms before`,
         operation,
         newest.commit,
       );

@@ -2,7 +2,7 @@
 //
 // A checker with nothing to check has proved nothing: it is reported as skipped, with the reason, and never as passed.
 
-import { checkBoundedStaleness } from "./check-bounded-staleness.ts";
+import { checkBoundedStaleness, checkReportedAges } from "./check-bounded-staleness.ts";
 import { checkConsistentPrefix } from "./check-consistent-prefix.ts";
 import { checkDurability } from "./check-durability.ts";
 import { checkExactlyOnce } from "./check-exactly-once.ts";
@@ -22,6 +22,8 @@ export interface CheckContext {
   readonly certificate: ReadonlySet<string>;
   /** The maximum clock skew between two clients, in ms: 0 with a single clock. */
   readonly clockErrorMs: number;
+  /** If set, the ages that reads report are checked too. It is how much slower than the history's clock a replica's may run. */
+  readonly replicaDriftShareMax?: number;
 }
 
 export interface CheckerReport {
@@ -51,7 +53,7 @@ export function checkHistory(events: readonly HistoryEvent[], context: CheckCont
 
 /** The same for a history that is already combined with its log. */
 export function checkCommitted(history: CommittedHistory, context: CheckContext): CheckResult {
-  const { log, certificate, clockErrorMs } = context;
+  const { log, certificate, clockErrorMs, replicaDriftShareMax } = context;
   const cases: readonly { readonly checker: CheckerName; readonly result: Verdict | string }[] = [
     { checker: "strict-serializability", result: checkStrictSerializability(history) },
     {
@@ -62,6 +64,9 @@ export function checkCommitted(history: CommittedHistory, context: CheckContext)
     { checker: "session", result: checkSessions(history) },
     { checker: "consistent-prefix", result: checkConsistentPrefix(history) },
     { checker: "bounded-staleness", result: checkBoundedStaleness(history, { clockErrorMs }) },
+    ...(replicaDriftShareMax === undefined
+      ? []
+      : [{ checker: "reported-age" as const, result: checkReportedAges(history, replicaDriftShareMax) }]),
   ];
   return {
     ok: cases.every(({ result }) => typeof result === "string" || result.violationsFound === 0),

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { checkBoundedStaleness } from "./check-bounded-staleness.ts";
+import { checkBoundedStaleness, checkReportedAges } from "./check-bounded-staleness.ts";
 import { checkConsistentPrefix } from "./check-consistent-prefix.ts";
 import { checkDurability } from "./check-durability.ts";
 import { checkExactlyOnce } from "./check-exactly-once.ts";
@@ -184,6 +184,19 @@ test("bounded staleness: what was acknowledged before the bound is seen", () => 
   expect(bounded(lines(71))[0]).toMatch(/bound 50 ms missed .* 51\.000 ms before/);
   expect(bounded(lines(71, 2))).toHaveLength(1);
   expect(bounded(lines(71), 5)).toEqual([]);
+});
+
+test("reported age: covers the time since the acknowledgement of a missed write, unless it is unknown", () => {
+  const verdicts = [0, 50, 52, null].map((ageMs) => {
+    const lines: readonly Line[] = [
+      { by: "w", ms: [0, 10], wrote: { x: "1" }, end: 1 },
+      { by: "w", ms: [11, 20], wrote: { x: "2" }, end: 3 },
+      { by: "a", ms: [71, 81], saw: { x: ["1", 1] }, level: "eventual", at: 1, ageMs },
+    ];
+    return checkReportedAges(historyOf(lines), 0);
+  });
+  expect(verdicts.map(({ violationsFound }) => violationsFound)).toEqual([1, 1, 0, 0]);
+  expect(verdicts.map(({ checked }) => checked)).toEqual([1, 1, 1, 0]);
 });
 
 const linearizability = (lines: readonly Line[], stepsMax = 10_000) =>

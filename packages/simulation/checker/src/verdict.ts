@@ -10,6 +10,7 @@ export type CheckerName =
   | "session"
   | "consistent-prefix"
   | "bounded-staleness"
+  | "reported-age"
   | "linearizability";
 
 export interface Violation {

@@ -151,3 +151,6 @@ export const SEQUENCE = {
   /** A remedy may be needed again after another, and waiting counts as one. */
   remedyAttemptsMax: 4,
 } as const;
+
+/** A bad quartz is off by 0.01 %, a virtual machine's clock under load by ten times that. */
+export const DRIFT_SHARE_MAX = 0.001;

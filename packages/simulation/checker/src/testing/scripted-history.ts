@@ -26,6 +26,7 @@ interface ReadLine extends LineBase {
   readonly saw: Seen;
   readonly level?: ConsistencyLevel;
   readonly bookmark?: number;
+  readonly ageMs?: number | null;
   readonly maxStalenessMs?: number;
   /** Log index that the read was served at. */
   readonly at?: number;
@@ -106,13 +107,13 @@ function readEvents(line: ReadLine): readonly HistoryEvent[] {
   return [invocation, completion];
 }
 
-function provenanceOf({ epoch, datacenter, incarnation }: ReadLine, index: number) {
+function provenanceOf({ epoch, datacenter, incarnation, ageMs = null }: ReadLine, index: number) {
   return {
     region: "r",
     datacenter: datacenter ?? "r-a",
     incarnation: incarnation ?? 0,
     versionstamp: versionstampOf(index, epoch),
-    ageMs: null,
+    ageMs,
   };
 }
 

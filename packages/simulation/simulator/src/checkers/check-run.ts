@@ -6,6 +6,7 @@ import { decodeKey, decodeValue, type EncodedValue, KvU64 } from "@kvorum/keyspa
 import type { AtomicWrite, StateReader } from "@kvorum/kv";
 import type { StateStore } from "@kvorum/replica";
 import { v8Serializer } from "@kvorum/sdk";
+import { DRIFT_SHARE_MAX } from "../limits.ts";
 import type { Probes } from "../trace/probes.ts";
 import type { Violation } from "../trace/violation.ts";
 import { checkQueueLog } from "./check-queue-log.ts";
@@ -33,6 +34,7 @@ export function checkRun({ history, log, state }: FinishedRun, probes: Probes): 
     log: log && { commits: log.commits, branches: lost.map(({ branch }) => branch) },
     certificate: new Set(lost.flatMap(({ certified }) => certified)),
     clockErrorMs: 0,
+    replicaDriftShareMax: DRIFT_SHARE_MAX,
   });
   for (const { checker, checked } of reports.filter((report) => report.checked > 0)) {
     probes.hit(`judged_${checker}`, checked);

@@ -42,6 +42,7 @@ export const CORPUS_PROBES: readonly string[] = [
   "handed_over",
   "judged_bank",
   "judged_bounded-staleness",
+  "judged_reported-age",
   "judged_consistent-prefix",
   "judged_counter",
   "judged_database",

@@ -9,7 +9,7 @@ import type { ClockSettings } from "@kvorum/sim-cluster";
 import { createTopology, datacentersOf, findPreset, PRESET_NAMES, type Topology } from "@kvorum/wan";
 import { drawFaults } from "../faults/fault-plan.ts";
 import type { TimedFault } from "../faults/timed-fault.ts";
-import { DATACENTERS_MAX, REGIONS_MAX } from "../limits.ts";
+import { DATACENTERS_MAX, DRIFT_SHARE_MAX, REGIONS_MAX } from "../limits.ts";
 import { drawSequence, type Sequence } from "../sequences/sequence-plan.ts";
 import { drawWorkloads } from "../workloads/workload-plan.ts";
 import type { LoadPlan } from "../workloads/workload-runner.ts";
@@ -63,8 +63,6 @@ const CHECKPOINT_INTERVAL_MS_SHORT = 1000;
 const SNAPSHOT_CHUNK_BYTES = 512;
 const WALL_SKEW_MS_MAX = 2000;
 const MONOTONIC_OFFSET_MS_MAX = 10_000_000;
-/** A bad quartz is off by 0.01 %, a virtual machine's clock under load by ten times that. */
-const DRIFT_SHARE_MAX = 0.001;
 
 export function drawRunPlan({ seed, safetyMs, topology: given, isSequence = false }: DrawOptions): RunPlan {
   const random = createPrng(seed, "plan");
