@@ -4,7 +4,7 @@ import { CAUGHT_UP_LAG_ENTRIES_MAX } from "./limits.ts";
 
 type Progress = Pick<
   ReplicaStatus,
-  "role" | "appliedIndex" | "lagEntries" | "isRecovering" | "freshnessAgeMs" | "catchUp" | "whyUnreadable" | "removal"
+  "role" | "appliedIndex" | "lagEntries" | "isRecovering" | "backlogAgeMs" | "catchUp" | "whyUnreadable" | "removal"
 >;
 
 export function isCatchingUp({ appliedIndex, lagEntries, catchUp }: Progress): boolean {
@@ -21,14 +21,14 @@ export function createReadiness(): (progress: Progress) => boolean {
   let hasCaughtUp = false;
   let hasFetchedSnapshot = false;
   return (progress) => {
-    const { catchUp, role, freshnessAgeMs, lagEntries, isRecovering } = progress;
+    const { catchUp, role, backlogAgeMs, lagEntries, isRecovering } = progress;
     if (catchUp?.kind === "snapshot") {
       hasFetchedSnapshot = true;
       hasCaughtUp = false;
     } else if (hasFetchedSnapshot) {
-      hasCaughtUp ||= !isRecovering && freshnessAgeMs !== null && lagEntries <= CAUGHT_UP_LAG_ENTRIES_MAX;
+      hasCaughtUp ||= !isRecovering && backlogAgeMs !== null && lagEntries <= CAUGHT_UP_LAG_ENTRIES_MAX;
     } else {
-      hasCaughtUp ||= !isRecovering && (role === "learner" || freshnessAgeMs !== null);
+      hasCaughtUp ||= !isRecovering && (role === "learner" || backlogAgeMs !== null);
     }
     return progress.whyUnreadable === null && progress.removal === null && hasCaughtUp && !isCatchingUp(progress);
   };

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { mustExist } from "@kvorum/base";
 import { connectAdmin } from "@kvorum/protocol";
-import { PROTOCOL_VERSION } from "@kvorum/replica";
+import { CLUSTER_VERSION_MAX } from "@kvorum/replica";
 import { KvU64, openKv } from "@kvorum/sdk";
 import { expect, test, vi } from "vitest";
 import { NodeProcess } from "../../support/node-process.ts";
@@ -148,7 +148,10 @@ async function checkUpgradeFrom(release: Release): Promise<void> {
   await restart(leader);
   expect(Math.max(...nodes.flatMap(loggedClusterVersions))).toBeLessThanOrEqual(release.protocolVersion);
   await restart("europe-west3-b");
-  await vi.waitUntil(() => VOTERS.every((id) => loggedClusterVersions(nodeOf(id)).at(-1) === PROTOCOL_VERSION), WAIT);
+  await vi.waitUntil(
+    () => VOTERS.every((id) => loggedClusterVersions(nodeOf(id)).at(-1) === CLUSTER_VERSION_MAX),
+    WAIT,
+  );
   await vi.waitFor(async () => {
     const recorded = (await Promise.all(nodes.map(statusOf))).map(({ members }) => members.length);
     expect(recorded).toEqual(nodes.map(() => nodes.length));

@@ -137,12 +137,24 @@ export const MUTANTS: readonly Mutant[] = [
     killedBy: { checker: "bounded-staleness" },
   },
   {
+    name: "caught-up-means-fresh",
+    pitfall: "a replica that has applied all that it knows of reports an age of zero",
+    edits: [
+      {
+        file: "packages/core/replica/src/staleness/age-proofs.ts",
+        find: "const ageMs = now - this.asOfMsAt(appliedIndex);",
+        replace: "const ageMs = appliedIndex < role.commitIndex ? now - this.asOfMsAt(appliedIndex) : 0;",
+      },
+    ],
+    killedBy: { checker: "reported-age" },
+  },
+  {
     name: "age-from-arrival",
     pitfall: "a replica takes the arrival of a heartbeat for the age of what it says",
     edits: [
       {
         file: "packages/core/replica/src/staleness/state-age.ts",
-        find: "createInstantMs(echoMs - completeAgeMs * (1 + this.#options.clockDriftShareMax))",
+        find: "createInstantMs(echoMs - completeAgeMs - driftMs)",
         replace: "createInstantMs(this.#askedLastAtMs)",
       },
     ],

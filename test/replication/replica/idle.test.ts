@@ -18,7 +18,9 @@ test("idle: seven datacenters send under 50 messages a second, and every replica
   const before = cluster.messagesSent;
   for (let elapsedMs = 0; elapsedMs < 10_000; elapsedMs += 50) {
     await cluster.clock.advance(50);
-    expect(cluster.sim.statuses.map(({ freshnessAgeMs }) => freshnessAgeMs)).toEqual([0, 0, 0, 0, 0, 0, 0]);
+    const { statuses } = cluster.sim;
+    expect(statuses.map(({ backlogAgeMs }) => backlogAgeMs)).toEqual([0, 0, 0, 0, 0, 0, 0]);
+    expect(Math.max(...statuses.map(({ freshnessAgeMs }) => freshnessAgeMs ?? Infinity))).toBeLessThan(1_100);
   }
   expect((cluster.messagesSent - before) / 10).toBeLessThan(50);
 });

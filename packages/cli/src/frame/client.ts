@@ -173,7 +173,7 @@ async function addressesOf(record: ClusterRecord): Promise<readonly string[]> {
  * @param tookMs the client's latency; absent if not measured, or for several responses
  */
 export function formatProvenance({ datacenter, ageMs, strong }: KvProvenance, tookMs?: number): string {
-  const age = ageMs === null ? "of unknown age" : `${ageMs.toFixed(1)} ms old`;
+  const age = ageMs === null ? "of unknown age" : `at most ${Math.ceil(ageMs)} ms old`;
   const took = tookMs === undefined ? "" : ` in ${formatLatency(tookMs)}`;
   return strong ? `strong read served by ${datacenter}${took}` : `read at ${datacenter}${took}, ${age}`;
 }

@@ -21,7 +21,7 @@ const COLUMNS: readonly Column[] = [
   { title: "commit", align: "right" },
   { title: "applied", align: "right" },
   { title: "behind", align: "right" },
-  { title: "age", align: "right" },
+  { title: "age at most", align: "right" },
   { title: "replicates from", align: "left" },
 ];
 
@@ -183,7 +183,7 @@ function formatAge(ageMs: number | null, isCutOff: boolean): string {
   if (ageMs === null) {
     return isCutOff ? "cut off" : "unknown";
   }
-  return `${ageMs.toFixed(1)} ms`;
+  return `${Math.ceil(ageMs)} ms`;
 }
 
 /** Bytes count entries that were received and not yet applied, not those still to arrive. */

@@ -1,7 +1,12 @@
 export type { ApplyEntries } from "./apply/applier.ts";
 export { type CommitRecord, commitRecordsOf } from "./apply/commit-records.ts";
 export { nextCompaction } from "./apply/compaction.ts";
-export { type FindPeerVersion, PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from "./cluster/cluster-version.ts";
+export {
+  CLUSTER_VERSION_MAX,
+  type FindPeerVersion,
+  PROTOCOL_VERSION,
+  PROTOCOL_VERSION_MIN,
+} from "./cluster/cluster-version.ts";
 export type { Placement } from "./cluster/placement.ts";
 export type { RegionExposure } from "./cluster/rpo-ledger.ts";
 export {
@@ -89,6 +94,7 @@ export { type DiskCapacity, isOutOfSpace, outOfSpace } from "./ports/disk-capaci
 export type { HistoryStore } from "./ports/history-store.ts";
 export type { LineageRecord, LogAppend, LogStore } from "./ports/log-store.ts";
 export type {
+  AgeEcho,
   Announcement,
   CommitReport,
   ControlMessage,

@@ -259,6 +259,13 @@ export const DIGEST_GRACE_MS = 3 * PEER_HEARTBEAT_INTERVAL_MS;
  * Age proofs waiting for apply: 25 s of lag at one per heartbeat. While the queue is full, a proof replaces the newest.
  */
 export const AGE_PROOFS_PENDING_MAX = 256;
+/** Every shipped entry may bring a proof. Beyond this many, one per heartbeat is kept, so that the queue lasts that long. */
+export const AGE_PROOFS_DENSE_MAX = 32;
+/**
+ * How far a proof may reach past the timestamp that it echoes, in ms: until the next one is due. Without a limit, a replica whose
+ * messages are lost would not notice that.
+ */
+export const AGE_ECHO_EXTENSION_MS_MAX = SHIP_HEARTBEAT_INTERVAL_MS;
 
 assert(SNAPSHOT_SOURCE_SILENCE_MS_MAX < SNAPSHOT_IDLE_MS_MAX, "a source waits longer than its receivers do");
 assert(PROGRESS_TIMEOUT_MS_MIN * 3 <= SNAPSHOT_SOURCE_SILENCE_MS_MAX, "a silent source was asked several times");

@@ -40,7 +40,6 @@ import type { LeaderView } from "./requests/router.ts";
 import type { LearnerRole } from "./roles/learner-role.ts";
 import { prepareStores } from "./roles/prepare-stores.ts";
 import type { VoterRole } from "./roles/voter-role.ts";
-import { freshnessAgeMs } from "./staleness/freshness.ts";
 
 const NEVER = Number.POSITIVE_INFINITY;
 
@@ -458,7 +457,7 @@ export class Replica implements Gateway {
       now,
       position,
       epoch: this.#role.epoch,
-      ageMs: freshnessAgeMs(this.#role, position.index, this.#parts.commitTimes, now),
+      ageMs: this.#parts.ages.ageMs(now),
       provenAgeMs: Number.isNaN(provenAsOfMs) ? null : now - provenAsOfMs,
       mayServe: this.#parts.epochs.mayServe(this.#role.isLeader, now),
       excludesLaterEpochs: () => this.#parts.epochs.excludesLaterEpochs,

@@ -25,6 +25,7 @@ const STATUS = {
   lagBytes: 120,
   openOperations: 0,
   freshnessAgeMs: null,
+  backlogAgeMs: null,
   rpoExposure: [],
 };
 

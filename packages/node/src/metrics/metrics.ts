@@ -51,16 +51,24 @@ function registerStatus(registry: Registry, status: MetricsSource["status"]): vo
   gauge("kvorum_commit_index", "Highest log index known to be committed.", ({ commitIndex }) => commitIndex);
   gauge("kvorum_applied_index", "Highest log index applied.", ({ appliedIndex }) => appliedIndex);
   gauge("kvorum_lag_entries", "Entries committed and not applied here; NaN: it is cut off and cannot tell.", (now) => {
-    return now.lagEntries === 0 && now.freshnessAgeMs === null ? Number.NaN : now.lagEntries;
+    return now.lagEntries === 0 && now.backlogAgeMs === null ? Number.NaN : now.lagEntries;
   });
   gauge("kvorum_lag_bytes", "Bytes received and not applied here.", ({ lagBytes }) => lagBytes);
   gauge("kvorum_open_operations", "Client operations in flight.", ({ openOperations }) => openOperations);
-  gauge("kvorum_freshness_age_ms", "Age of the applied state in ms; NaN: unknown.", ({ freshnessAgeMs }) => {
-    return freshnessAgeMs ?? Number.NaN;
-  });
-  gauge("kvorum_freshness_age_seconds", "Age of the applied state; NaN: unknown.", ({ freshnessAgeMs }) => {
-    return (freshnessAgeMs ?? Number.NaN) / MS_PER_SECOND;
-  });
+  gauge(
+    "kvorum_freshness_age_ms",
+    "Upper bound on the age of the applied state in ms; NaN: unknown.",
+    ({ freshnessAgeMs }) => {
+      return freshnessAgeMs ?? Number.NaN;
+    },
+  );
+  gauge(
+    "kvorum_freshness_age_seconds",
+    "Upper bound on the age of the applied state; NaN: unknown.",
+    ({ freshnessAgeMs }) => {
+      return (freshnessAgeMs ?? Number.NaN) / MS_PER_SECOND;
+    },
+  );
 }
 
 function registerTotals(registry: Registry, { totals, reads }: MetricsSource): void {

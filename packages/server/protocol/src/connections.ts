@@ -98,7 +98,10 @@ export interface NodeStatus {
   readonly lastIndex: number;
   readonly commitIndex: number;
   readonly appliedIndex: number;
+  /** The state has every commit that was acknowledged this long ago, in ms; null if unknown. */
   readonly freshnessAgeMs: number | null;
+  /** The age of the oldest commit that is known here and not applied, in ms; 0 without one, and null if the source is silent. */
+  readonly backlogAgeMs: number | null;
   /**
    * Time since the leader sent the latest message received here, in ms; null: none, or not reported by an older
    * version.

@@ -103,7 +103,7 @@ export interface Provenance {
   readonly datacenter: DatacenterId;
   /** The applied versionstamp that the read was served at: position of the last applied entry. */
   readonly versionstamp: Versionstamp;
-  /** freshnessAgeMs of the replica at the read; null when unknown (its source has been silent). 0 for a strong read. */
+  /** The state had every commit that was acknowledged this long before the read; null if unknown. 0 for a strong read. */
   readonly ageMs: number | null;
   readonly strong: boolean;
 }

@@ -136,7 +136,11 @@ class HeldBackReplica {
       this.#adversary.applied(
         entry.undo,
         { ...entry, commitAtMs: createInstantMs(commitAtMs) },
-        { appliedAtMs: createInstantMs(this.#nowMs), isCommitTimePending: false },
+        {
+          appliedAtMs: createInstantMs(this.#nowMs),
+          isCommitTimePending: false,
+          previousAsOfMs: createInstantMs(Number.NaN),
+        },
       );
     }
   }

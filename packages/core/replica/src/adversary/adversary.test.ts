@@ -28,6 +28,7 @@ function apply(
 ): void {
   const position = { epoch: createEpoch(0), index: createLogIndex(index - 1) };
   held.applied({ position, rows: [], sizeBytes }, writes(index, commitAtMs), {
+    previousAsOfMs: createInstantMs(Number.NaN),
     appliedAtMs: unreportedAtMs ?? APPLIED_AT_MS,
     isCommitTimePending: unreportedAtMs !== undefined,
   });

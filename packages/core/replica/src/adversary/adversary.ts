@@ -20,8 +20,8 @@ import type { UndoRecord } from "./undo-rows.ts";
 export interface HeldBackView {
   /** The position of the last visible entry. */
   readonly position: AppliedPosition;
-  /** The commit time of the first hidden entry; NaN if unknown. */
-  readonly firstHiddenCommitAtMs: InstantMs;
+  /** The view has every commit that was acknowledged before this instant; NaN without a proof. */
+  readonly asOfMs: InstantMs;
   /** The writes of applied but hidden entries, in log order. */
   readonly missed: readonly EntryWrites[];
   /** The state at `position`, from a snapshot of the applied one. */
@@ -33,6 +33,8 @@ interface HeldEntry {
   writes: EntryWrites;
   /** An upper bound on its commit time by the local clock, regardless of the leader's clock. */
   readonly appliedAtMs: InstantMs;
+  /** The state before this entry has every commit that was acknowledged before this instant; NaN without a proof. */
+  readonly previousAsOfMs: InstantMs;
   /** The entry's commit time has not arrived yet. */
   isCommitTimePending: boolean;
   /** The entry's effective commit time. Invariant: never decreases from entry to entry. */
@@ -72,7 +74,7 @@ export class Adversary {
   applied(
     undo: UndoRecord,
     writes: EntryWrites,
-    options: { readonly appliedAtMs: InstantMs; readonly isCommitTimePending: boolean },
+    options: Pick<HeldEntry, "appliedAtMs" | "isCommitTimePending" | "previousAsOfMs">,
   ): void {
     const entry = { undo, writes, ...options, committedAtMs: Number.NEGATIVE_INFINITY };
     entry.committedAtMs = committedAtMs(entry, this.#held.at(-1));
@@ -115,7 +117,7 @@ export class Adversary {
       ? null
       : {
           position: first.undo.position,
-          firstHiddenCommitAtMs: first.writes.commitAtMs,
+          asOfMs: first.previousAsOfMs,
           missed: this.#held.map(({ writes }) => writes),
           over: (snapshot) => this.#rows.over(snapshot),
         };

@@ -20,6 +20,7 @@ import type { AppliedCommands } from "../requests/command-queue.ts";
 import type { LeaderView, Router } from "../requests/router.ts";
 import type { LearnerRole } from "../roles/learner-role.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
+import type { AgeProofs } from "../staleness/age-proofs.ts";
 import type { Applier, VisibleEntry } from "./applier.ts";
 
 /**
@@ -65,7 +66,7 @@ export interface VisibleEntriesOptions {
   readonly clock: Clock;
   readonly applier: Applier;
   readonly readFloor: ReadFloor;
-  readonly ages: { knownAsOfMs(now: InstantMs): InstantMs };
+  readonly ages: Pick<AgeProofs, "knownAsOfMs" | "asOfMsAt" | "recordLeaderProof">;
   readonly membership: Membership;
   readonly commitTimes: CommitTimes;
   readonly alarm: { applied(statement: DigestStatement, now: InstantMs): void };
@@ -180,6 +181,7 @@ export class VisibleEntries {
     this.#learnCommitTimes(role);
     const entries = applier.applyNext(role, { recordsUndo: adversary.boundMs !== null });
     const now = clock.now();
+    this.#options.ages.recordLeaderProof(now);
     if (entries.length > 0) {
       membership.learn(applier.cluster);
       this.#appliedIndex = applier.appliedIndex;
@@ -238,7 +240,8 @@ export class VisibleEntries {
       this.#report(writes, role);
     }
     if (entry.undo !== null) {
-      adversary.applied(entry.undo, writes, { appliedAtMs: now, isCommitTimePending });
+      const previousAsOfMs = this.#options.ages.asOfMsAt(entry.undo.position.index);
+      adversary.applied(entry.undo, writes, { appliedAtMs: now, isCommitTimePending, previousAsOfMs });
     }
     router.entryVisible(entry);
     if (role.kind === "learner") {

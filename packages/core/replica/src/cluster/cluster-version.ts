@@ -5,7 +5,12 @@ import type { Configuration } from "@kvorum/raft";
 import type { ReplicaObserver } from "../observer.ts";
 
 /** Raise it with every change to peer messages or to the result of applying a command. */
-export const PROTOCOL_VERSION = 5;
+export const PROTOCOL_VERSION = 6;
+/**
+ * The latest protocol version that changed what a log may contain. The cluster version stops there, so that a release whose
+ * messages alone differ can still join the cluster and read its archive.
+ */
+export const CLUSTER_VERSION_MAX = 5;
 /** The version of releases that do not negotiate. */
 export const PROTOCOL_VERSION_MIN = 1;
 /** The version from which a configuration may have the members' regions. */
@@ -34,7 +39,7 @@ export class ClusterVersion {
    */
   update({ voters, outgoing, learners, members }: Configuration, loggedVersion: number): void {
     const assumed = Math.max(loggedVersion, members === undefined ? PROTOCOL_VERSION_MIN : REGIONS_VERSION);
-    let version = PROTOCOL_VERSION;
+    let version = CLUSTER_VERSION_MAX;
     for (const member of voters.concat(outgoing, learners)) {
       version = Math.min(version, this.#findVersion(member) ?? assumed);
     }

@@ -137,7 +137,7 @@ export class RoleMessages {
     }
   }
 
-  #stepVoter(role: VoterRole, { message, commits }: Raft, now: InstantMs): void {
+  #stepVoter(role: VoterRole, { message, commits, askedAtMs, age }: Raft, now: InstantMs): void {
     const leaderBefore = role.leader;
     if (message.kind !== "append" || this.#quota.takes(message)) {
       role.step(message, now);
@@ -145,6 +145,16 @@ export class RoleMessages {
     // The message itself may begin or end its sender's leadership here.
     if (commits !== undefined && (role.leader ?? leaderBefore) === message.from) {
       role.learnCommitTimes(commits);
+      if (age !== undefined) {
+        this.#options.ages.answered({
+          echoMs: age.echoMs,
+          completeAgeMs: age.completeAgeMs,
+          commitIndex: commits.commitIndex,
+        });
+      }
+    }
+    if (askedAtMs !== undefined) {
+      role.recordTimestamp(message.from, askedAtMs, now);
     }
   }
 

@@ -16,7 +16,7 @@ import {
 } from "@kvorum/base";
 import { readAppliedState, readClusterState, type StateWriter, writeAppliedState, writeClusterState } from "@kvorum/kv";
 import { type Configuration, encodeConfiguration, isVoter, type LogBase, type Member } from "@kvorum/raft";
-import { PROTOCOL_VERSION } from "../cluster/cluster-version.ts";
+import { CLUSTER_VERSION_MAX } from "../cluster/cluster-version.ts";
 import { formatHistoryId, historyOf } from "../history/history-id.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { StateRow, StateStore } from "../ports/state-store.ts";
@@ -71,7 +71,7 @@ function beginHistory(writer: StateWriter, { startIndex, atMs, configuration }: 
   writeClusterState(writer, {
     lineage: [...lineage, { epoch, startIndex: createLogIndex(saved.index + 1) }, { epoch, startIndex }],
     configuration: encodeConfiguration(configuration),
-    version: PROTOCOL_VERSION,
+    version: CLUSTER_VERSION_MAX,
     startedAtMs: createWallMs(atMs),
     origin: { id: formatHistoryId(startIndex), ancestors: [{ history: parent.id, ...saved }, ...parent.ancestors] },
   });

@@ -19,7 +19,7 @@ import type { LeadershipGuard } from "../failover/leadership-guard.ts";
 import type { Removal } from "../history/history.ts";
 import type { HistoryStatus } from "../history/history-gate.ts";
 import type { PeerConflict } from "../history/peer-reports.ts";
-import { APPLY_BATCH_BYTES_MAX, CATCH_UP_SHOWN_ENTRIES_MIN } from "../limits.ts";
+import { APPLY_BATCH_BYTES_MAX, CATCH_UP_SHOWN_ENTRIES_MIN, SHIP_SILENCE_MS_MAX } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import type { ReadFloor } from "../log/read-floor.ts";
 import type { Lineage } from "../ports/peer-transport.ts";
@@ -28,7 +28,7 @@ import type { ReplicaOptions } from "../replica-options.ts";
 import type { LearnerRole } from "../roles/learner-role.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
 import type { SnapshotProgress } from "../snapshots/snapshot-fetch.ts";
-import { freshnessAgeMs } from "../staleness/freshness.ts";
+import type { AgeProofs } from "../staleness/age-proofs.ts";
 
 /** The index at which this replica's state was first seen to diverge, and the mismatching digests. Index 0: two histories. */
 export interface Divergence {
@@ -55,8 +55,13 @@ export interface ReplicaStatus {
   readonly lastIndex: LogIndex;
   readonly commitIndex: LogIndex;
   readonly appliedIndex: LogIndex;
-  /** As defined in docs/reference/measurements.md; null if unknown. */
+  /** The state has every commit that was acknowledged this long ago, in ms; null if unknown. */
   readonly freshnessAgeMs: number | null;
+  /**
+   * The age of the oldest commit that is known here and not applied, in ms; 0 without one, and null if the source is silent. It is
+   * no bound on staleness, because commits that are still in flight are not known.
+   */
+  readonly backlogAgeMs: number | null;
   /**
    * Time since the leader sent the latest message received here, directly or relayed, in ms; null if there was none.
    */
@@ -139,6 +144,7 @@ export interface StatusSources {
   readonly readFloor: Pick<ReadFloor, "findObstacle">;
   readonly gracefulShutdown: { readonly isDirectoryLost: boolean; readonly description: string };
   readonly commitTimes: CommitTimes;
+  readonly ages: Pick<AgeProofs, "ageMs">;
   readonly visible: { readonly completeAsOfMs: InstantMs | null };
   readonly rpo: RpoLedger;
   readonly announcements: Pick<Announcements, "later">;
@@ -156,7 +162,7 @@ export function describeReplica(
   parts: StatusSources,
   now: InstantMs,
 ): ReplicaStatus {
-  const { commitTimes, membership } = parts;
+  const { membership } = parts;
   const { log } = ports;
   const { role } = parts.roles;
   const raft = role.kind === "voter" ? role.status : null;
@@ -177,7 +183,8 @@ export function describeReplica(
     lastIndex: role.lastIndex,
     commitIndex: role.commitIndex,
     appliedIndex: applied.index,
-    freshnessAgeMs: freshnessAgeMs(role, applied.index, commitTimes, now) ?? ageBoundMsOf(parts, now),
+    freshnessAgeMs: parts.ages.ageMs(now),
+    backlogAgeMs: backlogAgeMsOf(parts, now),
     silenceMs: silenceMsOf(role, now),
     lagEntries: role.commitIndex - applied.index,
     lagBytes: bytesToApply(role, applied.index),
@@ -230,11 +237,18 @@ function conflictsOf({ roles: { role }, guard, announcements: { later } }: Statu
   return role.isLeader && later !== null ? [...reported, { kind: "ahead", ...later, index: 0 }] : reported;
 }
 
-/** A replica that is behind has not received the commit time of the next entry. That is no earlier than the last one's. */
-function ageBoundMsOf({ roles, applier, visible: { completeAsOfMs } }: StatusSources, now: InstantMs): number | null {
-  return applier.position.index < roles.role.commitIndex && completeAsOfMs !== null
-    ? Math.max(0, now - completeAsOfMs)
-    : null;
+function backlogAgeMsOf(
+  { roles: { role }, applier, commitTimes, visible }: StatusSources,
+  now: InstantMs,
+): number | null {
+  const { index } = applier.position;
+  if (index >= role.commitIndex) {
+    return now - role.asOfMs(now) <= SHIP_SILENCE_MS_MAX ? 0 : null;
+  }
+  // The commit time of the next entry may not have arrived. It is no earlier than that of the last one.
+  const nextAtMs = commitTimes.at(createLogIndex(index + 1));
+  const oldestAtMs = Number.isNaN(nextAtMs) ? visible.completeAsOfMs : nextAtMs;
+  return oldestAtMs === null ? null : Math.max(0, now - oldestAtMs);
 }
 
 function silenceMsOf(role: VoterRole | LearnerRole, now: InstantMs): number | null {

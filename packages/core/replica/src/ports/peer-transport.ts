@@ -15,9 +15,21 @@ export interface CommitReport {
   readonly asOfMs: InstantMs;
 }
 
+/** A source's part of a proof of age (staleness/state-age.ts). */
+export type AgeEcho = Pick<ShippedEntries, "echoMs" | "completeAgeMs">;
+
 /** Traffic between voters. A message from another epoch is not passed to Raft. */
 export type RaftLaneMessage =
-  | { readonly kind: "raft"; readonly epoch: Epoch; readonly message: RaftMessage; readonly commits?: CommitReport }
+  | {
+      readonly kind: "raft";
+      readonly epoch: Epoch;
+      readonly message: RaftMessage;
+      readonly commits?: CommitReport;
+      /** A follower's timestamp. Since protocol version 6, like `age`. */
+      readonly askedAtMs?: InstantMs;
+      /** The leader's echo of it, for the commit index of `commits`. */
+      readonly age?: AgeEcho;
+    }
   /** Protocol version 1 sends the report as a separate message. */
   | ({ readonly kind: "commit_times" } & CommitReport);
 

@@ -24,11 +24,11 @@ export interface ReadContext {
   readonly position: AppliedPosition;
   /** The epoch that this replica participates in. */
   readonly epoch: Epoch;
-  /** freshnessAgeMs, for the provenance. */
+  /** The bound on the age of the state, for the provenance. */
   readonly ageMs: number | null;
   /**
    * Every commit acknowledged this long ago, in ms by the local clock, has been applied here; null if there is no
-   * proof.
+   * proof, and at a follower.
    */
   readonly provenAgeMs: number | null;
   /** The region lease is held, or none is needed. While false, a leader serves no linearizable operation. */

@@ -135,10 +135,9 @@ export class ReadServer {
     this.#options.journal?.read(read);
   }
 
-  /** The age is that of the first entry hidden from the response. */
   #heldBack(reader: StateReader, context: ReadContext, view: HeldBackView): Source {
-    const { position, firstHiddenCommitAtMs, missed } = view;
-    const ageMs = Number.isNaN(firstHiddenCommitAtMs) ? null : Math.max(0, context.now - firstHiddenCommitAtMs);
+    const { position, asOfMs, missed } = view;
+    const ageMs = Number.isNaN(asOfMs) ? null : Math.max(0, context.now - asOfMs);
     const shown = view.over(reader);
     const provenance = this.#provenance({ position, ageMs }, false);
     return { reader: shown, readRanges: rangesReader(shown), provenance, missed };

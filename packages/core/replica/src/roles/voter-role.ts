@@ -40,7 +40,8 @@ import type { SerialLog } from "../log/serial-log.ts";
 import type { ReplicaObserver } from "../observer.ts";
 import type { DiskCapacity } from "../ports/disk-capacity.ts";
 import type { LogStore } from "../ports/log-store.ts";
-import type { CommitReport, PeerTransport } from "../ports/peer-transport.ts";
+import type { CommitReport, PeerTransport, RaftLaneMessage } from "../ports/peer-transport.ts";
+import { TimestampEcho } from "../staleness/state-age.ts";
 
 export interface VoterRoleOptions {
   readonly id: DatacenterId;
@@ -61,6 +62,10 @@ export interface VoterRoleOptions {
   readonly rpo: RpoLedger;
   readonly observer: ReplicaObserver;
   readonly random: Prng;
+  /** Every commit acknowledged before this instant is at or below the commit index; NaN without a proof. */
+  readonly provenAsOfMs: (now: InstantMs) => InstantMs;
+  /** Called when a message with this local timestamp is sent. */
+  readonly onRequestSent: (at: InstantMs) => void;
   readonly appliedIndex: LogIndex;
   readonly now: InstantMs;
   /** Called when a persist request becomes durable: another iteration is due. */
@@ -97,6 +102,10 @@ export class VoterRole implements CommittedLog {
   #ledFromIndex: LogIndex;
   /** Per follower, the last index whose commit time was sent. */
   readonly #reportedIndexes = new Map<DatacenterId, LogIndex>();
+  /** Each follower's latest timestamp. */
+  readonly #echoes = new Map<DatacenterId, TimestampEcho>();
+  /** When this leader appended the latest of its entries that is committed. A majority still followed it after that. */
+  #committedAppendAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: VoterRoleOptions) {
     this.#options = options;
@@ -192,8 +201,12 @@ export class VoterRole implements CommittedLog {
     return this.#raft.leaderTimeMs;
   }
 
-  get confirmedAtMs(): InstantMs {
-    return this.#raft.confirmedAtMs;
+  /** No other leader of this epoch was elected before this instant; NaN unless this one leads and knows its commit index. */
+  confirmedAsOfMs(now: InstantMs): InstantMs {
+    const { configuration, confirmedAtMs } = this.#raft;
+    const isAlone =
+      configuration.voters.length === 1 && isVoter(configuration, this.#options.id) && !isJoint(configuration);
+    return createInstantMs(Math.max(confirmedAtMs, isAlone ? now : this.#committedAppendAtMs));
   }
 
   get wakeAtMs(): InstantMs {
@@ -251,6 +264,12 @@ export class VoterRole implements CommittedLog {
       this.#options.commitTimes.record(createLogIndex(message.firstIndex + i), atMs);
     });
     this.#complete = { commitIndex: message.commitIndex, asOfMs: message.asOfMs };
+  }
+
+  recordTimestamp(follower: DatacenterId, askedAtMs: InstantMs, now: InstantMs): void {
+    const echo = this.#echoes.get(follower) ?? new TimestampEcho();
+    this.#echoes.set(follower, echo);
+    echo.received(askedAtMs, now);
   }
 
   /** Whether the leader may still report this entry's commit time: the commit index arrived first. */
@@ -369,14 +388,26 @@ export class VoterRole implements CommittedLog {
   }
 
   #send(messages: readonly RaftMessage[], now: InstantMs): void {
-    const { transport, epoch } = this.#options;
     for (const message of messages) {
-      const commits = this.#takeCommitReport(message, now);
-      transport.send(
-        message.to,
-        commits === null ? { kind: "raft", epoch, message } : { kind: "raft", epoch, message, commits },
-      );
+      this.#options.transport.send(message.to, this.#toLaneMessage(message, now));
     }
+  }
+
+  #toLaneMessage(message: RaftMessage, now: InstantMs): RaftLaneMessage {
+    const { epoch, provenAsOfMs, onRequestSent } = this.#options;
+    if (message.kind === "heartbeat_response") {
+      onRequestSent(now);
+      return { kind: "raft", epoch, message, askedAtMs: now };
+    }
+    const commits = this.#takeCommitReport(message, now);
+    if (commits === null) {
+      return { kind: "raft", epoch, message };
+    }
+    // The proof is for Raft's commit index, which may be ahead of the reported one.
+    const echo = commits.commitIndex === this.commitIndex ? this.#echoes.get(message.to) : undefined;
+    return echo === undefined
+      ? { kind: "raft", epoch, message, commits }
+      : { kind: "raft", epoch, message, commits, age: echo.answer(provenAsOfMs(now)) };
   }
 
   #persist(request: PersistRequest): void {
@@ -434,6 +465,7 @@ export class VoterRole implements CommittedLog {
       if (appendedAtMs !== undefined) {
         this.#options.observer.quorum(now - appendedAtMs);
         this.#appendedAtMs.delete(index);
+        this.#committedAppendAtMs = appendedAtMs;
       }
     }
   }

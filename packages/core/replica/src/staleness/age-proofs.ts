@@ -1,9 +1,9 @@
-// The age of this replica's state, proven by its own clock: from confirmed heartbeats at a leader, and from source
-// responses at a learner (state-age.ts). A follower needs no proof: its leader is nearby.
-import { createInstantMs, type InstantMs } from "@kvorum/base";
+// The age of this replica's state, proven by its own clock: from a majority's confirmation at a leader, and from echoed timestamps
+// elsewhere (state-age.ts). A follower only reports its age. It forwards bounded reads, since its leader is nearby.
+import { createInstantMs, type InstantMs, type LogIndex } from "@kvorum/base";
 import type { Applier } from "../apply/applier.ts";
 import type { EpochCoordinator } from "../failover/epoch-coordinator.ts";
-import { CLOCK_DRIFT_SHARE_MAX } from "../limits.ts";
+import { CLOCK_DRIFT_SHARE_MAX, SHIP_SILENCE_MS_MAX } from "../limits.ts";
 import type { Roles } from "../roles/roles.ts";
 import { type AgeAnswer, StateAge } from "./state-age.ts";
 
@@ -17,32 +17,59 @@ export interface AgeProofsOptions {
 
 export class AgeProofs {
   readonly #options: AgeProofsOptions;
-  readonly #learned = new StateAge({ clockDriftShareMax: CLOCK_DRIFT_SHARE_MAX });
+  readonly #proofs = new StateAge({ clockDriftShareMax: CLOCK_DRIFT_SHARE_MAX });
 
   constructor(options: AgeProofsOptions) {
     this.#options = options;
   }
 
-  /** Records that a message with this local timestamp was sent to a source. */
+  /** Records that a message with this local timestamp was sent to a source or to the leader. */
   asked(at: InstantMs): void {
-    this.#learned.asked(at);
+    this.#proofs.asked(at);
   }
 
   answered(answer: AgeAnswer): void {
-    this.#learned.answered(answer);
+    this.#proofs.answered(answer);
   }
 
   /** Called when the role or the state has changed, which invalidates earlier proofs. */
   reset(): void {
-    this.#learned.reset();
+    this.#proofs.reset();
   }
 
-  /** Everything acknowledged before this instant has been applied here; NaN when nothing is proven. */
+  /** A leader keeps its own proof, which bounds its age while it applies later entries, and after it has lost leadership. */
+  recordLeaderProof(now: InstantMs): void {
+    const { role } = this.#options.roles();
+    if (role.isLeader) {
+      this.#proofs.record(role.commitIndex, this.knownAsOfMs(now));
+    }
+  }
+
+  /**
+   * The state has every commit that was acknowledged this long ago, in ms. Null without a proof, and also if the replica has applied
+   * all that it knows of and its source is silent, since nothing then indicates how stale it is.
+   */
+  ageMs(now: InstantMs): number | null {
+    const { role } = this.#options.roles();
+    const { appliedIndex } = this.#options.applier;
+    this.recordLeaderProof(now);
+    const ageMs = now - this.asOfMsAt(appliedIndex);
+    const knownIndex = (role.kind === "voter" ? role.leaderCommitIndex : null) ?? role.commitIndex;
+    const hasContact = appliedIndex < knownIndex || now - role.asOfMs(now) <= SHIP_SILENCE_MS_MAX;
+    return hasContact && !Number.isNaN(ageMs) ? Math.max(0, ageMs) : null;
+  }
+
+  /** The log up to `index` has everything acknowledged before this instant; NaN without a proof. Precondition: `index` never decreases. */
+  asOfMsAt(index: LogIndex): InstantMs {
+    return this.#proofs.provenAsOfMs(index);
+  }
+
+  /** Everything acknowledged before this instant has been applied here; NaN when nothing is proven, and at a follower. */
   appliedAsOfMs(now: InstantMs): InstantMs {
     const { role } = this.#options.roles();
     const { appliedIndex } = this.#options.applier;
     if (role.kind === "learner") {
-      return this.#learned.provenAsOfMs(appliedIndex);
+      return this.#proofs.provenAsOfMs(appliedIndex);
     }
     return appliedIndex === role.commitIndex ? this.knownAsOfMs(now) : UNKNOWN;
   }
@@ -51,9 +78,9 @@ export class AgeProofs {
   knownAsOfMs(now: InstantMs): InstantMs {
     const { role } = this.#options.roles();
     if (role.kind === "learner") {
-      return this.#learned.knownAsOfMs(role.commitIndex);
+      return this.#proofs.knownAsOfMs(role.commitIndex);
     }
     const isServing = role.isLeader && this.#options.epochs().mayServe(true, now);
-    return isServing ? role.confirmedAtMs : UNKNOWN;
+    return isServing ? role.confirmedAsOfMs(now) : UNKNOWN;
   }
 }

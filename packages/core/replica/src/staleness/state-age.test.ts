@@ -51,7 +51,7 @@ test("StateAge: an echo from before a restart proves nothing, nor does a source 
   age.answered(answer(201, 0, 1));
   age.answered(answer(Number.NaN, 0, 1));
   age.answered(answer(150, Number.NaN, 1));
-  age.answered(answer(150, -1, 1));
+  age.answered(answer(150, -101, 1));
   expect(age.provenAsOfMs(at(1))).toBeNaN();
 });
 
@@ -60,6 +60,8 @@ test("StateAge: a duration measured by another clock is scaled up by the drift",
   age.asked(ms(1000));
   age.answered(answer(1000, 100, 1));
   expect(age.provenAsOfMs(at(1))).toBe(895);
+  age.answered(answer(1000, -100, 1));
+  expect(age.provenAsOfMs(at(1))).toBe(1095);
 });
 
 test("StateAge: a lagging learner keeps its oldest proofs and the newest, so that it knows its age during and after catch-up", () => {
@@ -85,7 +87,8 @@ test("TimestampEcho: returns the latest timestamp and the age of the source's kn
   echo.received(ms(7000), ms(100));
   echo.received(ms(7100), ms(200));
   expect(echo.answer(ms(150))).toEqual({ echoMs: 7100, completeAgeMs: 50 });
-  expect(echo.answer(ms(260))).toEqual({ echoMs: 7100, completeAgeMs: 0 });
+  expect(echo.answer(ms(260))).toEqual({ echoMs: 7100, completeAgeMs: -60 });
+  expect(echo.answer(ms(900))).toEqual({ echoMs: 7100, completeAgeMs: -100 });
   expect(echo.answer(ms(Number.NaN)).completeAgeMs).toBeNaN();
 });
 

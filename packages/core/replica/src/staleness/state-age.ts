@@ -1,4 +1,4 @@
-// Proves the age of a learner's state without comparing clocks.
+// Proves the age of a learner's state without comparing clocks. A follower does the same, with the leader as its source.
 //
 // The learner timestamps its messages with its own clock. The source echoes the latest timestamp, with the age of its
 // own knowledge on receipt. Everything acknowledged that long before the timestamp is at or below the response's commit
@@ -8,8 +8,13 @@
 // Assumes that clocks run at about the same rate: a duration measured by another clock is scaled by 1 + drift. Clock
 // offsets and the wall clock do not matter.
 import { createInstantMs, type InstantMs, type LogIndex } from "@kvorum/base";
-import { AGE_PROOFS_PENDING_MAX } from "../limits.ts";
-import type { ShippedEntries } from "../ports/peer-transport.ts";
+import {
+  AGE_ECHO_EXTENSION_MS_MAX,
+  AGE_PROOFS_DENSE_MAX,
+  AGE_PROOFS_PENDING_MAX,
+  SHIP_HEARTBEAT_INTERVAL_MS,
+} from "../limits.ts";
+import type { AgeEcho, ShippedEntries } from "../ports/peer-transport.ts";
 
 const UNKNOWN = createInstantMs(Number.NaN);
 
@@ -51,20 +56,29 @@ export class StateAge {
   /** Records a source's response. Sources may change at any time: a proof is valid regardless of its source. */
   answered({ echoMs, completeAgeMs, commitIndex }: AgeAnswer): void {
     const isOwn = echoMs >= this.#askedFirstAtMs && echoMs <= this.#askedLastAtMs;
-    if (!isOwn || !(completeAgeMs >= 0)) {
-      return;
+    if (isOwn && completeAgeMs >= -AGE_ECHO_EXTENSION_MS_MAX) {
+      const driftMs = Math.abs(completeAgeMs) * this.#options.clockDriftShareMax;
+      this.record(commitIndex, createInstantMs(echoMs - completeAgeMs - driftMs));
     }
-    const asOfMs = createInstantMs(echoMs - completeAgeMs * (1 + this.#options.clockDriftShareMax));
-    if (asOfMs <= this.#newestAsOfMs) {
+  }
+
+  /** Records that every commit acknowledged before `asOfMs` is at or below `index`. NaN is ignored. */
+  record(index: LogIndex, asOfMs: InstantMs): void {
+    if (Number.isNaN(asOfMs) || asOfMs <= this.#newestAsOfMs) {
       return;
     }
     this.#newestAsOfMs = asOfMs;
+    const pending = this.#pending;
     // A later proof at a lower index supersedes earlier ones at higher indexes.
-    while ((this.#pending.at(-1)?.index ?? 0) >= commitIndex && this.#pending.length > 0) {
-      this.#pending.pop();
+    while ((pending.at(-1)?.index ?? 0) >= index && pending.length > 0) {
+      pending.pop();
     }
     // The newest proof is always kept: it shows that the source is not cut off, however far this learner is behind.
-    this.#pending.splice(AGE_PROOFS_PENDING_MAX - 1, 1, { index: commitIndex, asOfMs });
+    const spacingMs = (pending.at(-1)?.asOfMs ?? 0) - (pending.at(-2)?.asOfMs ?? 0);
+    if (pending.length >= (spacingMs < SHIP_HEARTBEAT_INTERVAL_MS ? AGE_PROOFS_DENSE_MAX : AGE_PROOFS_PENDING_MAX)) {
+      pending.pop();
+    }
+    pending.push({ index, asOfMs });
   }
 
   /**
@@ -109,11 +123,14 @@ export class TimestampEcho {
   }
 
   /**
-   * The age fields for the next ship_entries.
-   * @param asOfMs every commit acknowledged before it is at or below that message's commit index. At the leader, the
-   * send time of its last confirmed heartbeat round; elsewhere the local proof; NaN if unknown
+   * The age fields for the next message. The age is negative if the source's knowledge is newer than the timestamp's receipt.
+   * @param asOfMs every commit acknowledged before it is at or below that message's commit index. At the leader, when a
+   * majority last confirmed it; elsewhere the local proof; NaN if unknown
    */
-  answer(asOfMs: InstantMs): Omit<AgeAnswer, "commitIndex"> {
-    return { echoMs: this.#askedAtMs, completeAgeMs: Math.max(0, this.#receivedAtMs - asOfMs) };
+  answer(asOfMs: InstantMs): AgeEcho {
+    return {
+      echoMs: this.#askedAtMs,
+      completeAgeMs: Math.max(-AGE_ECHO_EXTENSION_MS_MAX, this.#receivedAtMs - asOfMs),
+    };
   }
 }

@@ -25,7 +25,7 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import { ByteReader, ByteWriter, KvorumError, mustExist } from "@kvorum/base";
 import { decodeEntry, type Entry } from "@kvorum/raft";
-import { PROTOCOL_VERSION } from "@kvorum/replica";
+import { CLUSTER_VERSION_MAX } from "@kvorum/replica";
 import { ARCHIVE_REQUESTS_IN_FLIGHT } from "../limits.ts";
 import type { ObjectStore } from "../stores/object-store.ts";
 
@@ -197,7 +197,7 @@ function decodeSegment(bytes: Uint8Array, { isMerged, epoch, first, last }: Segm
 
 function encodeBatch({ entries, digest }: Batch): Uint8Array {
   const writer = new ByteWriter();
-  writer.uint8(PROTOCOL_VERSION);
+  writer.uint8(CLUSTER_VERSION_MAX);
   writer.string(digest);
   return encodeItems(
     writer,
@@ -208,7 +208,7 @@ function encodeBatch({ entries, digest }: Batch): Uint8Array {
 function decodeBatch(bytes: Uint8Array): Batch {
   const reader = readerOf(bytes);
   const protocol = reader.uint8();
-  if (protocol > PROTOCOL_VERSION) {
+  if (protocol > CLUSTER_VERSION_MAX) {
     reader.fail(`it is of protocol version ${protocol}, and needs a later release of kvorum`);
   }
   return { digest: reader.string(), entries: decodeItems(reader).map(decodeEntry) };

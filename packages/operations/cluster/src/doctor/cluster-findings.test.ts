@@ -46,6 +46,7 @@ function errorOutput(printed: Partial<NodeStatus>, found: Partial<Examined> = {}
     role: "leader",
     version: "0.5.0",
     freshnessAgeMs: 0,
+    backlogAgeMs: 0,
     configuration,
     members,
     ...printed,

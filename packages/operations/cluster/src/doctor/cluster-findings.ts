@@ -314,14 +314,20 @@ function findWriteAdvice({ datacenters, situation }: Answers): string | undefine
 
 function lag({ statuses, problemsOf }: Answers): readonly Finding[] {
   const known = problemsOf("lag");
-  const old = statuses.flatMap(({ datacenter: where, freshnessAgeMs: ageMs }): Problem[] => {
-    const what = ageMs === null ? "state of unknown age" : `state ${Math.round(ageMs / 1000)} s old`;
+  const old = statuses.flatMap(({ datacenter: where, freshnessAgeMs, backlogAgeMs }): Problem[] => {
+    // A node of an earlier release, and a follower of one, has no bound. That alone is no problem.
+    const ageMs = freshnessAgeMs ?? backlogAgeMs;
+    const bound = freshnessAgeMs === null ? "at least" : "at most";
+    const what = ageMs === null ? "state of unknown age" : `state ${bound} ${Math.round(ageMs / 1000)} s old`;
     return (ageMs !== null && ageMs <= DOCTOR_AGE_MS_MAX) || known.some((problem) => problem.where === where)
       ? []
       : [{ verdict: "warning", where, what, remedy: "check its links to the leader, and its disk" }];
   });
-  const oldestMs = Math.max(...statuses.map(({ freshnessAgeMs }) => freshnessAgeMs ?? 0));
-  return findingsOf("lag", [...known, ...old], `no state is older than ${Math.ceil(oldestMs)} ms`);
+  const oldestMs = Math.max(...statuses.map(({ freshnessAgeMs }) => freshnessAgeMs ?? Number.NaN));
+  const good = Number.isNaN(oldestMs)
+    ? "no node knows of an old commit that it lacks"
+    : `no state is older than ${Math.ceil(oldestMs)} ms`;
+  return findingsOf("lag", [...known, ...old], good);
 }
 
 /** Links to a datacenter that is paused or not listening add no information, and the cluster needs none with a node that is no member. */

@@ -39,7 +39,7 @@ export async function certify(
   const { voters } = found;
   const logs = found.logs.filter(({ datacenter }) => !rolledBack.includes(datacenter));
   if (logs.length === 0) {
-    const silentMs = claimant.silenceMs ?? claimant.freshnessAgeMs;
+    const silentMs = claimant.silenceMs ?? claimant.backlogAgeMs;
     return {
       voters,
       lost: estimateLostWrites({ forkIndex, knownCommitIndex: createLogIndex(claimant.commitIndex), silentMs }),

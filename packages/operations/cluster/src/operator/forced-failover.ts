@@ -151,7 +151,7 @@ function isServing({ role, lease, epoch, runtime }: ClusterNodeStatus): boolean 
 function isCutOff(statuses: readonly ClusterNodeStatus[], region: Region, unknownAgeMs: number): boolean {
   return statuses
     .filter((status) => status.region === region)
-    .every(({ freshnessAgeMs }) => (freshnessAgeMs ?? unknownAgeMs) > CUT_OFF_MS);
+    .every(({ backlogAgeMs }) => (backlogAgeMs ?? unknownAgeMs) > CUT_OFF_MS);
 }
 
 interface Candidate extends Pick<ClusterNodeStatus, "region" | "role" | "epoch" | "lastIndex"> {

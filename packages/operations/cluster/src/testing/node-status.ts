@@ -16,6 +16,7 @@ export function nodeStatus(given: Partial<NodeStatus> = {}): NodeStatus {
     commitIndex: 10,
     appliedIndex: 10,
     freshnessAgeMs: 5,
+    backlogAgeMs: 0,
     silenceMs: 5,
     lagEntries: 0,
     lagBytes: 0,

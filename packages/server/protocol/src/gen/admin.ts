@@ -45,7 +45,7 @@ export interface NodeStatus {
   readonly lastIndex: number;
   readonly commitIndex: number;
   readonly appliedIndex: number;
-  /** absent: unknown */
+  /** the state is at most this stale; absent: unknown. Up to 0.8.0 it was backlog_age_ms */
   readonly freshnessAgeMs: number | null;
   readonly lagEntries: number;
   readonly lagBytes: number;
@@ -106,6 +106,8 @@ export interface NodeStatus {
   readonly whyUnreadable: string | null;
   /** its data directory was deleted, moved or replaced, so it serves only backups */
   readonly isDirectoryLost: boolean;
+  /** of the oldest commit that is known here and not applied; 0: none; NaN: unknown; absent up to 0.8.0 */
+  readonly backlogAgeMs: number | null;
 }
 
 /** Why a peer's report keeps the node from leading, or from exchanging data with that peer. */

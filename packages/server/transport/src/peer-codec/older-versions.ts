@@ -1,4 +1,4 @@
-// Translation to and from peer protocol versions 1 to 3. Replicas use only the current messages; the codecs read all versions.
+// Translation to and from peer protocol versions 1 to 5. Replicas use only the current messages; the codecs read all versions.
 
 import type { Operation } from "@kvorum/kv";
 import type { PeerHeartbeat, PeerMessage } from "@kvorum/replica";
@@ -10,7 +10,8 @@ const INQUIRY_PING_ID_MIN = 2 ** 40;
 const DISK_FULL_PING_ID = 2 ** 47;
 
 /** Messages with the same effect, all of which a version 1 peer can decode. */
-export function toVersion1(message: PeerMessage): readonly PeerMessage[] {
+export function toVersion1(current: PeerMessage): readonly PeerMessage[] {
+  const message = toVersion5(current);
   switch (message.kind) {
     case "raft": {
       const { commits, ...raft } = message;
@@ -60,12 +61,22 @@ function splitHeartbeat({ digest, announcement, isDiskFull }: PeerHeartbeat): re
 }
 
 /** Messages that a peer of this version can decode, except that version 1 needs `toVersion1` too. */
-export function toVersion(version: number, message: PeerMessage): PeerMessage {
+export function toVersion(version: number, current: PeerMessage): PeerMessage {
+  const message = version <= 5 ? toVersion5(current) : current;
   if (version <= 3 && message.kind === "forward_inquiry") {
     // Such a leader cannot cancel a take: a message that it leases is redelivered.
     return { kind: "forward_inquiry", requestId: message.requestId };
   }
   return version <= 2 ? toVersion2(message) : message;
+}
+
+/** Voters exchange no timestamps, and a learner ignores a proof whose age is negative. An age of 0 is a weaker proof. */
+function toVersion5(message: PeerMessage): PeerMessage {
+  if (message.kind === "raft") {
+    const { askedAtMs: _askedAtMs, age: _age, ...raft } = message;
+    return raft;
+  }
+  return message.kind === "ship_entries" && message.completeAgeMs < 0 ? { ...message, completeAgeMs: 0 } : message;
 }
 
 /** A forwarded write keeps the times of its client's clock, and a read returns no expiries. */

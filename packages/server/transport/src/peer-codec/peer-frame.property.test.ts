@@ -295,6 +295,20 @@ for (const lane of ["raft", "ship", "forward"] as const) {
   });
 }
 
+test("peer codec: a Raft message keeps the timestamp and the echo of version 6", () => {
+  const commits = fc.record({ firstIndex: index, commitAtMs: instants, commitIndex: index, asOfMs: instant });
+  const age = fc.record({ echoMs: instant, completeAgeMs: fc.integer({ min: -100 }) });
+  const stamped = fc.record(
+    { kind: fc.constant("raft" as const), epoch, message: raftMessage, commits, askedAtMs: instant, age },
+    { requiredKeys: ["kind", "epoch", "message"] },
+  );
+  fc.assert(
+    fc.property(fc.array(stamped, { minLength: 1, maxLength: 4 }), (messages) => {
+      expect(decodePeerFrame("raft", Buffer.from(encode(messages)), ENDS)).toEqual(messages);
+    }),
+  );
+});
+
 // Round trips cannot show that another release reads the same bytes. If the arbitraries or fast-check change, take the new digests
 // in a commit that leaves the codec alone.
 test("peer codec: messages have the bytes that release 0.5.0 writes", () => {

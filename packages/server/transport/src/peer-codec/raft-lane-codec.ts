@@ -1,8 +1,8 @@
 // The layouts of raft lane messages. A Raft message begins with its code, the epoch and the term.
-import type { ByteReader, ByteWriter, DatacenterId, Epoch } from "@kvorum/base";
+import type { ByteReader, ByteWriter, DatacenterId, Epoch, InstantMs } from "@kvorum/base";
 import { decodeConfiguration, encodeConfiguration, type RaftMessage } from "@kvorum/raft";
-import type { RaftLaneMessage } from "@kvorum/replica";
-import { bytes, entries, epoch, flag, index, instant, instants, oneOf, term, varint } from "./fields.ts";
+import type { AgeEcho, CommitReport, RaftLaneMessage } from "@kvorum/replica";
+import { bytes, entries, epoch, flag, float, index, instant, instants, oneOf, term, varint } from "./fields.ts";
 import { record, storedAs, type Union, union, variant } from "./layout.ts";
 
 /** The two ends of a connection: the sender and receiver of every Raft message on it. */
@@ -16,8 +16,12 @@ type OnWire<Message> = Message extends unknown ? Omit<Message, keyof Ends> & { r
 const COMMIT_TIMES = 0;
 /** Since protocol version 2: a commit report, then a Raft message. */
 const WITH_COMMITS = 13;
+/** Since protocol version 6: a follower's timestamp or the leader's echo, then the rest of the message. */
+const WITH_TIMESTAMP = 14;
+const WITH_AGE = 15;
 
 const commitReport = record({ firstIndex: index, commitAtMs: instants, commitIndex: index, asOfMs: instant });
+const ageEcho = record({ echoMs: instant, completeAgeMs: float });
 const head = { epoch, term };
 const logEnd = { lastIndex: index, lastTerm: term };
 const rejection = { rejectedIndex: index, hintIndex: index, hintTerm: term };
@@ -48,6 +52,14 @@ const consensus: Union<OnWire<RaftMessage>> = union("raft message", [
 ]);
 
 export function writeRaftMessage(writer: ByteWriter, sent: RaftLaneMessage): void {
+  if (sent.kind === "raft" && sent.askedAtMs !== undefined) {
+    writer.uint8(WITH_TIMESTAMP);
+    instant.write(writer, sent.askedAtMs);
+  }
+  if (sent.kind === "raft" && sent.age !== undefined) {
+    writer.uint8(WITH_AGE);
+    ageEcho.write(writer, sent.age);
+  }
   const commits = sent.kind === "raft" ? sent.commits : sent;
   if (commits !== undefined) {
     writer.uint8(sent.kind === "raft" ? WITH_COMMITS : COMMIT_TIMES);
@@ -60,12 +72,23 @@ export function writeRaftMessage(writer: ByteWriter, sent: RaftLaneMessage): voi
 
 /** @throws KvorumError data_corrupt — malformed */
 export function readRaftMessage(reader: ByteReader, { from, to }: Ends): RaftLaneMessage {
-  const first = reader.uint8();
-  if (first === COMMIT_TIMES) {
+  let code = reader.uint8();
+  if (code === COMMIT_TIMES) {
     return { kind: "commit_times", ...commitReport.read(reader) };
   }
-  const commits = first === WITH_COMMITS ? commitReport.read(reader) : null;
-  const { epoch, ...fields } = consensus.readAfter(reader, commits === null ? first : reader.uint8());
-  const message = { from, to, ...fields };
-  return commits === null ? { kind: "raft", epoch, message } : { kind: "raft", epoch, message, commits };
+  const parts: { askedAtMs?: InstantMs; age?: AgeEcho; commits?: CommitReport } = {};
+  if (code === WITH_TIMESTAMP) {
+    parts.askedAtMs = instant.read(reader);
+    code = reader.uint8();
+  }
+  if (code === WITH_AGE) {
+    parts.age = ageEcho.read(reader);
+    code = reader.uint8();
+  }
+  if (code === WITH_COMMITS) {
+    parts.commits = commitReport.read(reader);
+    code = reader.uint8();
+  }
+  const { epoch, ...fields } = consensus.readAfter(reader, code);
+  return { kind: "raft", epoch, message: { from, to, ...fields }, ...parts };
 }

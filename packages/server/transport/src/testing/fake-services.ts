@@ -37,6 +37,7 @@ export const FAKE_STATUS: NodeStatus = {
   commitIndex: 8,
   appliedIndex: 7,
   freshnessAgeMs: null,
+  backlogAgeMs: null,
   silenceMs: null,
   lagEntries: 1,
   lagBytes: 200,

@@ -17,6 +17,7 @@ export interface DatacenterStatus {
   /** Entries committed on the most advanced datacenter and not applied here. */
   readonly lagEntries: number;
   /** Upper bound on the age of the state served here, in ms; null: unknown. */
+  /** Its state is at most this stale, in ms; null if unknown. */
   readonly freshnessAgeMs: number | null;
   /** Equal at equal applied index everywhere. */
   readonly stateDigest: string;

@@ -362,11 +362,11 @@ function settingsOf({ topology, regionLeaseMs, operationsOpenMax, settings }: Si
   };
 }
 
-/** Whether the leader may respond, and every node knows the leader and the age of its own state. */
+/** Whether the leader may respond, and every node knows the leader and has heard from it. */
 function isServing(statuses: readonly ReplicaStatus[]): boolean {
   const leader = findLeader(statuses);
   const mayServe = leader !== undefined && leader.lease?.held !== false && leader.commitIndex > 0;
-  return mayServe && statuses.every((status) => status.leader === leader.datacenter && status.freshnessAgeMs !== null);
+  return mayServe && statuses.every((status) => status.leader === leader.datacenter && status.backlogAgeMs !== null);
 }
 
 /** Maps names to a simulated cluster's time implementations. */

@@ -223,7 +223,7 @@ function replicaCharts(report: Report): readonly Chart[] {
     },
     {
       heading: "Age of what replicas serve",
-      note: `the maximum of every ${stretch}. A gap means that the age is unknown because its source did not respond.`,
+      note: `at most, as each replica can prove it; the maximum of every ${stretch}. Without writes it is the time since the last heartbeat. A gap means that the age is unknown.`,
       unit: "ms",
       scale: "linear",
       series: seriesOf(({ freshnessAgeMs }) => freshnessAgeMs),

@@ -230,7 +230,11 @@ export class ClusterController {
     if (atMs - this.#sampledAtMs >= SAMPLE_MS) {
       this.#sampledAtMs = atMs;
       void this.#lags.poll(status); // for the next sample: a paused node must not delay this one
-      const ages = regions.map((it) => ({ region: it.region, ageMs: it.ageMs, lagMs: this.#lags.lagMsOf(it) }));
+      const ages = regions.map((it) => ({
+        region: it.region,
+        ageMs: it.ageMs,
+        lagMs: this.#lags.lagMsOf(it.region, status),
+      }));
       this.#onUpdates([
         {
           kind: "sample",

@@ -1,7 +1,6 @@
 // The replication lag of each region for the chart: from the commit of its latest entry until it was applied there. A node's status
 // cannot tell that, since a replica knows nothing of the entries that are still on the link.
 import type { Cluster, ClusterStatus } from "@kvorum/cluster";
-import type { SceneRegion } from "../protocol/scene.ts";
 import { LAG_SHOWN_MS } from "./limits.ts";
 
 export class RegionLags {
@@ -17,7 +16,12 @@ export class RegionLags {
   }
 
   /** Null if the region has applied nothing lately, and is not known to be behind. */
-  lagMsOf({ region, ageMs }: SceneRegion): number | null {
+  lagMsOf(region: string, { datacenters }: ClusterStatus): number | null {
+    // Not the bound on staleness, which exceeds the lag by the way back to the leader.
+    const knownMs = datacenters.flatMap(({ node }) =>
+      node?.region === region ? (node.backlogAgeMs ?? node.silenceMs ?? []) : [],
+    );
+    const ageMs = knownMs.length === 0 ? null : Math.min(...knownMs);
     const measured = this.#measured.get(region);
     return measured !== undefined && this.#cluster.clock.nowMs() - measured.atMs <= LAG_SHOWN_MS
       ? Math.max(measured.lagMs, ageMs ?? 0)

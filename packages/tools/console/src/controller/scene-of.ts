@@ -24,8 +24,7 @@ export function sceneOf({ atMs, topology, status, starting, links, slowDisks, wa
     part: partOf(one, { leader, topology }),
     state: stateOf(one, starting),
     lagEntries: one.lagEntries,
-    // A partitioned region cannot prove its state's age, so use the time since it last heard from the leader.
-    ageMs: one.node?.freshnessAgeMs ?? one.node?.silenceMs ?? null,
+    ageMs: ageMsOf(one, leader),
     flushMs: slowDisks[one.datacenter] ?? null,
   }));
   return {
@@ -40,6 +39,15 @@ export function sceneOf({ atMs, topology, status, starting, links, slowDisks, wa
     watched,
     run,
   };
+}
+
+function ageMsOf({ node, lagEntries }: DatacenterStatus, leader: string | null): number | null {
+  // The replica's own bound grows between heartbeats, but the leader's status shows that it lacks nothing.
+  if (leader !== null && lagEntries === 0 && node?.backlogAgeMs === 0) {
+    return 0;
+  }
+  // A partitioned region reports no age, so use the time since it last heard from the leader.
+  return node?.freshnessAgeMs ?? node?.silenceMs ?? null;
 }
 
 function partOf(

@@ -13,7 +13,7 @@ export interface SceneDatacenter {
   readonly state: "starting" | "up" | "catching_up" | "paused" | "silent" | "gone" | "diverged";
   /** Entries committed by the leader but not applied here; null if unknown. */
   readonly lagEntries: number | null;
-  /** The age of its state, or the time since it heard from the leader; null if unknown. */
+  /** An upper bound on the age of its state, or the time since it heard from the leader; null if unknown. */
   readonly ageMs: number | null;
   /** Added flush latency; null if none. */
   readonly flushMs: number | null;

@@ -123,7 +123,7 @@ export interface Sample {
   readonly regions: readonly {
     readonly region: string;
     readonly ageMs: number | null;
-    /** Of the latest entry that the region applied, or `ageMs` if that is more; null without a recent write. */
+    /** Of the latest entry that the region applied, or the age of its backlog if that is more; null without a recent write. */
     readonly lagMs: number | null;
   }[];
   /** Median latencies of the page's clients and of a running scenario. */

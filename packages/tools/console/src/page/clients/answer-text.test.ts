@@ -33,8 +33,8 @@ test("answer: a stale one shows the missed write and its commit time", () => {
 test("answer: shows the serving node and the age of its state", () => {
   const agesMs = [0, 40, null];
   expect(agesMs.map((ageMs) => wordsOf({ ...READ, ageMs }).lines)).toEqual([
-    ["asia-southeast1-a in Singapore answered. It had applied every commit known to it."],
-    ["asia-southeast1-a in Singapore answered. It was 40 ms behind the latest commit known to it."],
+    ["asia-southeast1-a in Singapore answered. It had every acknowledged commit."],
+    ["asia-southeast1-a in Singapore answered. Its data was at most 40 ms old."],
     ["asia-southeast1-a in Singapore answered. Its replication lag was unknown."],
   ]);
 });

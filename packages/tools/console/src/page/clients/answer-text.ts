@@ -72,7 +72,5 @@ function formatAge({ ageMs, isStrong }: Extract<ActionOutcome, { kind: "read" }>
   if (ageMs === null) {
     return "Its replication lag was unknown.";
   }
-  return ageMs === 0
-    ? "It had applied every commit known to it."
-    : `It was ${formatRoughMs(ageMs)} behind the latest commit known to it.`;
+  return ageMs === 0 ? "It had every acknowledged commit." : `Its data was at most ${formatRoughMs(ageMs)} old.`;
 }

@@ -102,7 +102,11 @@ function behindText(ageMs: number | null, lagEntries: number | null): string {
     return "unknown";
   }
   const entries = lagEntries === null || lagEntries === 0 ? [] : [formatCount(lagEntries, "entry", "entries")];
-  return [...(ageMs === null ? [] : [formatRoughMs(ageMs)]), ...entries].join(", ") || "nothing";
+  return (
+    [...(ageMs === null ? [] : [ageMs === 0 ? formatRoughMs(0) : `at most ${formatRoughMs(ageMs)}`]), ...entries].join(
+      ", ",
+    ) || "nothing"
+  );
 }
 
 interface NameProps {
