@@ -17,12 +17,14 @@ const BARE_NAME = /^[a-z0-9][a-z0-9-]*$/;
 
 /**
  * Resolves to an absolute path: the path itself, or for a bare NAME the first of NAME.yaml, NAME.ts, NAME.js and
- * NAME.mjs, here, in scenarios/, or in the library. loadScenarioFile reports a missing file.
+ * NAME.mjs, here, in scenarios/, or in the library. A file name that is not here may be in scenarios/, where `scenario new` puts it.
+ * loadScenarioFile reports a missing file.
  */
 export function findScenario(directory: string, name: string): string {
   const path = resolve(directory, name);
   if (!BARE_NAME.test(name)) {
-    return path;
+    const created = join(directory, "scenarios", name);
+    return basename(name) === name && !existsSync(path) && existsSync(created) ? created : path;
   }
   const directories = [directory, join(directory, "scenarios"), LIBRARY_DIRECTORY];
   const candidates = directories.flatMap((place) => SUFFIXES.map((suffix) => join(place, `${name}${suffix}`)));
