@@ -5,27 +5,22 @@ import { expect, test } from "vitest";
 const EVENTUAL = { consistency: "eventual" } as const;
 const HEARTBEAT_MS = 100;
 
-test.each([10, 50])(
-  "age: with a write every %i ms, it is within one round trip and one heartbeat",
-  async (gapMs) => {
-    await using cluster = await createCluster("deploy");
-    const kv = cluster.client("us-east4");
-    const roundTripsMs: Record<string, number> = { "us-east4": 2, "europe-west3": 90, "asia-southeast1": 222 };
-    const excessesMs: number[] = [];
-    for (let elapsedMs = 0; elapsedMs < 3_000; elapsedMs++) {
-      if (elapsedMs % gapMs === 0) {
-        void kv.set(["a"], elapsedMs).catch(() => {}); // the last ones are in flight when the cluster ends
-      }
-      await cluster.advance(1);
-      if (elapsedMs > 1_500) {
-        excessesMs.push(
-          ...cluster.status.map((it) => (it.freshnessAgeMs ?? Infinity) - (roundTripsMs[it.region] ?? 0)),
-        );
-      }
+test.each([10, 50])("age: with a write every %i ms, it is within one round trip and one heartbeat", async (gapMs) => {
+  await using cluster = await createCluster("deploy");
+  const kv = cluster.client("us-east4");
+  const roundTripsMs: Record<string, number> = { "us-east4": 2, "europe-west3": 90, "asia-southeast1": 222 };
+  const excessesMs: number[] = [];
+  for (let elapsedMs = 0; elapsedMs < 3_000; elapsedMs++) {
+    if (elapsedMs % gapMs === 0) {
+      void kv.set(["a"], elapsedMs).catch(() => {}); // the last ones are in flight when the cluster ends
     }
-    expect(Math.max(...excessesMs)).toBeLessThan(HEARTBEAT_MS);
-  },
-);
+    await cluster.advance(1);
+    if (elapsedMs > 1_500) {
+      excessesMs.push(...cluster.status.map((it) => (it.freshnessAgeMs ?? Infinity) - (roundTripsMs[it.region] ?? 0)));
+    }
+  }
+  expect(Math.max(...excessesMs)).toBeLessThan(HEARTBEAT_MS);
+});
 
 test.each([
   ["a learner", "asia-southeast1"],
