@@ -1,18 +1,24 @@
 // The age of this replica's state, proven by its own clock: from a majority's confirmation at a leader, and from echoed timestamps
 // elsewhere (state-age.ts). A follower only reports its age. It forwards bounded reads, since its leader is nearby.
 import { createInstantMs, type InstantMs, type LogIndex } from "@kvorum/base";
-import type { Applier } from "../apply/applier.ts";
-import type { EpochCoordinator } from "../failover/epoch-coordinator.ts";
 import { CLOCK_DRIFT_SHARE_MAX, SHIP_SILENCE_MS_MAX } from "../limits.ts";
-import type { Roles } from "../roles/roles.ts";
+import type { CommittedLog } from "../log/committed-log.ts";
 import { type AgeAnswer, StateAge } from "./state-age.ts";
 
 const UNKNOWN = createInstantMs(Number.NaN);
 
+interface Voter {
+  readonly kind: "voter";
+  readonly leaderCommitIndex: LogIndex | null;
+  confirmedAsOfMs(now: InstantMs): InstantMs;
+}
+
+type Role = CommittedLog & { readonly isLeader: boolean } & (Voter | { readonly kind: "learner" });
+
 export interface AgeProofsOptions {
-  readonly applier: Applier;
-  readonly epochs: () => EpochCoordinator;
-  readonly roles: () => Roles;
+  readonly applier: { readonly appliedIndex: LogIndex };
+  readonly epochs: () => { mayServe(isLeader: boolean, now: InstantMs): boolean };
+  readonly roles: () => { readonly role: Role };
 }
 
 export class AgeProofs {
