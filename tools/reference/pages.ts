@@ -143,10 +143,13 @@ case. A command prints the codes that it chose. Everywhere else, such as in \`re
 |---|---|---|
 | A code | \`us-east-1\`, \`US_EAST_1\`, \`us-east4 (Virginia)\` | That region |
 | A provider's display name | \`US East (N. Virginia)\`, \`West Europe\` | That region |
-| A place [below](#cloud-regions) | \`Tokyo\`, \`sao paulo\`, \`Dublin\` | The one in the cloud of the regions that are not named by place, or else Google's, or else the only one there |
+| A place [below](#cloud-regions) | \`Tokyo\`, \`sao paulo\`, \`Dublin\` | The region there, in the cloud that is chosen as below |
 | A cloud and a place | \`AWS Tokyo\` | That cloud's region there |
 
-Commas, semicolons, spaces or line breaks separate a list. A name that leaves several regions, such as \`Ireland\` without a cloud, is refused with its
+A place takes the cloud of the regions that are named by code. Otherwise the order is Google Cloud, AWS, Azure. If a list has only places, and one of them is in
+both AWS and Azure but not in Google Cloud, the first cloud that has them all is taken: \`Virginia,Ireland,Mumbai\` is \`us-east-1,eu-west-1,ap-south-1\`.
+
+Commas, semicolons, spaces or line breaks separate a list. A name that still leaves several regions, such as \`Virginia\` in Azure, is refused with its
 candidates, and so is a country. A file takes precedence over a place of the same name.`;
 
 function topologyPage(): string {

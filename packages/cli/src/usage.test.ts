@@ -171,7 +171,7 @@ test("--topology: --json has the origin of each round trip, or the candidates of
     { b: "me-west-1", origin: "derived" },
     { origin: "derived" },
   ]);
-  expect(JSON.stringify(await json("Ireland"))).toMatch(/invalid_argument.*eu-west-1.*northeurope/);
+  expect(JSON.stringify(await json("Washington"))).toMatch(/invalid_argument.*westus2.*us-east4/);
 });
 
 test("--topology: a file wins over a city of its name, and a later argument is no region", async () => {

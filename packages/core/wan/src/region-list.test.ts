@@ -62,6 +62,12 @@ test.for(SEPARATORS)("region list: codes and display names in any case, separate
 test.for([
   ["Tokyo", "asia-northeast1"],
   ["Virginia, Frankfurt, Singapore", "us-east4 europe-west3 asia-southeast1"],
+  ["Virginia,Ireland,Mumbai", "us-east-1 eu-west-1 ap-south-1"],
+  ["Ireland", "eu-west-1"],
+  ["Ireland, Chicago, Tokyo", "northeurope northcentralus japaneast"],
+  ["Ireland, Los Angeles, Tokyo", "eu-west-1 us-west2 asia-northeast1"],
+  ["us-east4, Ireland, Mumbai", "us-east4 eu-west-1 asia-south1"],
+  ["us-east-1, westeurope, Tokyo", "us-east-1 westeurope ap-northeast-1"],
   ["sao paulo hong kong Zürich", "southamerica-east1 asia-east2 europe-west6"],
   ["Tokyo, us-east-1, Dublin", "ap-northeast-1 us-east-1 eu-west-1"],
   ["West Europe; Tokyo; Ireland", "westeurope japaneast northeurope"],
@@ -87,9 +93,7 @@ test("region list: an array takes the same names", () => {
 });
 
 test.for([
-  ["Ireland, Tokyo", /"Ireland", which is ambiguous.*eu-west-1.*northeurope/],
   ["westeurope, Virginia", /ambiguous.*eastus .*eastus2/],
-  ["us-east-1, westeurope, Tokyo", /ambiguous.*ap-northeast-1.*japaneast/],
   ["eu-west-1, Washington", /ambiguous.*westus2.*us-east-1/],
   ["us-east-1, Japan", /ap-northeast-1 \(Tokyo\).*ap-northeast-3 \(Osaka\)/],
   ["US East, eu-west-1", /us-east-1 \(Virginia\).*us-east-2 \(Ohio\)/],

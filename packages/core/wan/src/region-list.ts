@@ -1,6 +1,7 @@
 // Reads a list of regions as people type or paste it: with any separator, and with any name that region-name.ts knows.
 import { KvorumError } from "@kvorum/base";
 import { isPlaceName, regionsCalled } from "./region-name.ts";
+import { findCloud, placeOf } from "./region-places.ts";
 import { findAreaSuggestion, findCloudSuggestion, findIsolatedAdvice, withPlace } from "./suggest-place.ts";
 
 export const REGION_LIST_EXAMPLE = "us-east-1,eu-central-1,ap-south-1";
@@ -30,9 +31,11 @@ export function parseRegionList(list: string | readonly string[], known: readonl
     const inEachCloud = new Set(REGION_OF_EACH_CLOUD.flatMap((region) => called(name, [region])));
     return inEachCloud.size === 1 && !isPlaceName(name) ? [...inEachCloud] : [];
   });
-  const others = [...known, ...certain];
+  const given = [...known, ...certain];
+  const leavesCloudOpen = given.length === 0 && names.some((name) => isInSeveralClouds(called(name, [])));
+  const others = leavesCloudOpen ? regionOfCommonCloud(names) : given;
   return names.map((name) => {
-    const candidates = called(name, others);
+    const candidates = inFirstCloud(called(name, others));
     const [region = refuse(unknownText(name, others)), second] = candidates;
     return second === undefined
       ? region
@@ -48,8 +51,26 @@ export function isRegionList(text: string): boolean {
   return !isPath && (/[,;]/.test(text) || namesIn(text, []).some(isAboutRegions));
 }
 
-/** A name belongs to one cloud if it resolves to the same region beside each of these regions. */
+/** In the order in which a cloud is chosen. A name belongs to one cloud if it resolves to the same region beside each of these. */
 const REGION_OF_EACH_CLOUD = ["us-east4", "us-east-1", "eastus"];
+
+/** Stands for the first cloud that has a region in every place, so that a list stays in one cloud if it can. Empty if none has. */
+function regionOfCommonCloud(names: readonly string[]): readonly string[] {
+  return REGION_OF_EACH_CLOUD.filter((region) =>
+    names.every((name) => regionsCalled(name, [region]).some((it) => findCloud(it) === findCloud(region))),
+  ).slice(0, 1);
+}
+
+/** Regions in different places are left as they are: the user must say which place is meant. */
+function inFirstCloud(regions: readonly string[]): readonly string[] {
+  const byCloud = REGION_OF_EACH_CLOUD.map((region) => regions.filter((it) => findCloud(it) === findCloud(region)));
+  return isInSeveralClouds(regions) ? (byCloud.find(({ length }) => length > 0) ?? regions) : regions;
+}
+
+/** Whether these are one place's regions in more than one cloud. */
+function isInSeveralClouds(regions: readonly string[]): boolean {
+  return new Set(regions.map(placeOf)).size === 1 && new Set(regions.map(findCloud)).size > 1;
+}
 
 function namesIn(text: string, known: readonly string[]): readonly string[] {
   const parts = text
