@@ -11,6 +11,7 @@ test("http: POST is routed to KV Connect, and GET returns health or a usage hint
     sharedPort: null,
     metrics: new Registry(),
     health: () => ({ ready: false, datacenter: "us-east4-a", role: "follower" }),
+    region: "us-east4",
     isReady: () => true,
     protection: { guard: NO_GUARD, tls: null, onRefused: () => {} },
     kvConnect: {
@@ -30,5 +31,8 @@ test("http: POST is routed to KV Connect, and GET returns health or a usage hint
   expect((await call("/readyz", "GET")).status).toBe(200);
   const lost = await call("/us-east4", "GET");
   expect([lost.status, await lost.text()]).toEqual([404, expect.stringContaining("Deno.openKv()")]);
+  const index = await call("/", "GET");
+  expect(index.status).toBe(200);
+  expect(await index.text()).toMatch(/us-east4-a \(follower\).*\/us-east4\/eventual.*\/metrics.*kvorum console/s);
   await http.close();
 });

@@ -21,6 +21,8 @@ export interface HttpOptions {
   readonly health: () => { readonly ready: boolean; readonly datacenter: string; readonly role: string };
   /** Whether clients should be routed to this node, for /readyz. */
   readonly isReady: () => boolean;
+  /** For the page at `/`. */
+  readonly region: string;
   readonly protection: Omit<Protection, "tokens">;
   readonly kvConnect: Pick<KvConnect, "handle">;
 }
@@ -59,11 +61,37 @@ export function startHttp(options: HttpOptions): Promise<HttpServer> {
         }
       });
       kvConnect.handle(request, response);
+    } else if (path === "/") {
+      void send(response, indexPage(options));
     } else {
       void send(response, path === "/metrics" ? scrape(request) : { status: 404, type: TEXT, body: PATHS });
     }
   };
   return startHttpServer({ host, port, sharedPort, tls: protection.tls, connectionLimit, onRequest });
+}
+
+/** It needs no token, so it tells no more than /healthz and the region. Paths are relative, since a port mapping may be in between. */
+function indexPage({ health, region }: HttpOptions): Page {
+  const { datacenter, role } = health();
+  const body = `This is the kvorum datacenter ${datacenter} (${role}) in the region ${region}.
+
+On this port:
+  /${region}
+      KV Connect: give this URL to Deno.openKv(), or to openKv() of kvorum or @deno/kv
+  /${region}/eventual
+      the same, with eventual reads from this replica
+  /healthz, /readyz
+      whether this node runs, and whether it should get requests
+  /metrics
+      Prometheus metrics
+
+In the directory where the cluster was started:
+  npx kvorum status
+      every region's addresses and replication lag
+  npx kvorum console
+      the web console; a Compose cluster already serves it, at the URL that its start printed
+`;
+  return { status: 200, type: TEXT, body };
 }
 
 function healthPage({ health, isReady }: HttpOptions, path: "/healthz" | "/readyz"): Page {
