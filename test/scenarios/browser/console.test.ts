@@ -38,6 +38,14 @@ test("console: the page shows every datacenter of the cluster", async () => {
   expect(errorOutput).toEqual([]);
 });
 
+test("console: it opens on the regions and their datacenters, and the lessons are one click away", async () => {
+  const regions = page.getByRole("tabpanel", { name: "Regions" });
+  expect(await regions.getByRole("table").count()).toBe(3);
+  expect(await regions.getByRole("rowheader").count()).toBe(7);
+  await page.getByRole("tab", { name: "Lessons" }).click();
+  await page.getByText("Six short lessons").waitFor();
+});
+
 test("console: a write, the read that follows it, the charts and the trace fit a laptop's window", async () => {
   await page.getByRole("tab", { name: "Write trace" }).click();
   await page.getByRole("button", { name: "Write", exact: true }).first().click();

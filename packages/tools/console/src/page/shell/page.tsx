@@ -1,4 +1,4 @@
-// The page header and the Cluster view: the map, clients and timeline, with lessons, traces and scenarios at the side.
+// The page header and the Cluster view: the map, clients and timeline, with regions, lessons, traces and scenarios at the side.
 import "@kvorum/drawing/style.css";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";

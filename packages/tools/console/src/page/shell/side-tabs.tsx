@@ -1,11 +1,13 @@
-// The side tabs for lessons, write traces and scenarios, navigable with the arrow keys.
+// The side tabs for the regions, lessons, write traces and scenarios, navigable with the arrow keys.
 import { useRef, useState } from "preact/hooks";
 import { LessonsPanel } from "../lessons/lessons-panel.tsx";
 import type { Model } from "../model.ts";
+import { RegionsPanel } from "../regions/regions-panel.tsx";
 import { ScenariosPanel } from "../scenarios/scenarios-panel.tsx";
 import { TracePanel } from "../trace/trace-panel.tsx";
 
 const TABS = [
+  { id: "regions", name: "Regions", Panel: RegionsPanel },
   { id: "lessons", name: "Lessons", Panel: LessonsPanel },
   { id: "trace", name: "Write trace", Panel: TracePanel },
   { id: "scenarios", name: "Scenarios", Panel: ScenariosPanel },
@@ -14,20 +16,22 @@ const TABS = [
 const STEPS: Readonly<Record<string, number>> = { ArrowRight: 1, ArrowLeft: -1 };
 
 export function SideTabs({ model }: { readonly model: Model }) {
+  // The playground is for learning, so it opens on the lessons.
+  const tabs = model.world.value?.mode === "live" ? TABS : TABS.filter(({ id }) => id !== "regions");
   const [chosen, choose] = useState(0);
   const list = useRef<HTMLDivElement>(null);
   const go = (event: KeyboardEvent): void => {
     const step = STEPS[event.key];
     if (step !== undefined) {
-      const next = (chosen + step + TABS.length) % TABS.length;
+      const next = (chosen + step + tabs.length) % tabs.length;
       choose(next);
       list.current?.querySelectorAll("button")[next]?.focus();
     }
   };
   return (
-    <aside class="shell-side" aria-label="Lessons, traces and scenarios">
+    <aside class="shell-side" aria-label="Details">
       <div class="shell-tabs" role="tablist" ref={list} onKeyDown={go}>
-        {TABS.map(({ id, name }, i) => (
+        {tabs.map(({ id, name }, i) => (
           <button
             key={id}
             type="button"
@@ -42,7 +46,7 @@ export function SideTabs({ model }: { readonly model: Model }) {
           </button>
         ))}
       </div>
-      {TABS.map(({ id, Panel }, i) => (
+      {tabs.map(({ id, Panel }, i) => (
         <div key={id} role="tabpanel" id={`panel-${id}`} aria-labelledby={`tab-${id}`} hidden={i !== chosen}>
           <Panel model={model} />
         </div>

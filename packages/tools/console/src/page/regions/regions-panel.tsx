@@ -1,0 +1,67 @@
+// The regions of a running cluster, with their datacenters and their replication lag.
+import { formatCount, formatRoughMs } from "@kvorum/base";
+import { placeOf } from "@kvorum/wan";
+import type { Scene, SceneDatacenter } from "../../protocol/scene.ts";
+import { behindOf, ROLE_HINTS, ROLE_LABELS } from "../labels/place-labels.ts";
+import { describeConditions } from "../map/place-faults.ts";
+import type { Model } from "../model.ts";
+import "./regions.css";
+
+export function RegionsPanel({ model }: { readonly model: Model }) {
+  const [world, scene, sample] = [model.world.value, model.scene.value, model.samples.value.at(-1)];
+  if (world === null || scene === null) {
+    return <p class="regions-note">Asking the datacenters…</p>;
+  }
+  return (
+    <section class="regions">
+      {world.topology.regions.map(({ region }) => (
+        <RegionTable
+          key={region}
+          region={region}
+          scene={scene}
+          lagMs={sample?.hasWrites ? (sample.regions.find((it) => it.region === region)?.lagMs ?? null) : null}
+        />
+      ))}
+      {sample?.hasWrites ? null : <p class="regions-note">Lag is measured on writes. Start light traffic to see it.</p>}
+    </section>
+  );
+}
+
+interface RegionTableProps {
+  readonly region: string;
+  readonly scene: Scene;
+  /** Of the latest write; null if there was none lately. */
+  readonly lagMs: number | null;
+}
+
+function RegionTable({ region, scene, lagMs }: RegionTableProps) {
+  const { description, isMuch } = behindOf(scene, region);
+  const showsLag = lagMs !== null && !isMuch && region !== scene.primaryRegion;
+  return (
+    <table>
+      <caption>
+        <strong>{placeOf(region)}</strong> {placeOf(region) === region ? null : region}
+        <span class={isMuch ? "regions-behind" : undefined}>
+          {showsLag ? `lag ${formatRoughMs(lagMs)}` : description}
+        </span>
+      </caption>
+      <tbody>
+        {scene.datacenters
+          .filter((it) => it.region === region)
+          .map((it) => (
+            <tr key={it.datacenter}>
+              <th scope="row">{it.datacenter}</th>
+              <td title={ROLE_HINTS[it.part]}>{ROLE_LABELS[it.part]}</td>
+              <td>{stateText(it, scene)}</td>
+            </tr>
+          ))}
+      </tbody>
+    </table>
+  );
+}
+
+function stateText(datacenter: SceneDatacenter, scene: Scene): string {
+  const { lagEntries } = datacenter;
+  const behind = lagEntries ? `, ${formatCount(lagEntries, "entry", "entries")} behind` : "";
+  return describeConditions(datacenter, scene) + behind;
+}
