@@ -1,10 +1,10 @@
 # The topology `deploy` in containers, with real-world latencies between its regions. Printed by `kvorum compose`.
 # Needs Docker Compose 2.20 or newer. See docs/guides/containers.md.
 #
-#   docker compose up -d --build --wait
-#   docker compose run --rm scenario replication-lag       measures from inside, report in ./reports
-#   docker compose down -v                                 stops, and removes the data
-#   docker compose up -d --build --wait single             one region, one datacenter, no WAN
+#   docker compose up --build                          starts, and prints the addresses and the console's URL
+#   docker compose run --rm scenario replication-lag   measures from inside, report in ./reports
+#   docker compose down -v                             stops, and removes the data
+#   docker compose up -d --build --wait single         one region, one datacenter, no WAN
 #
 # Each datacenter's name is its hostname, with ports 7400 (gRPC) and 8400 (HTTP). On this machine's loopback they count up
 # from 7410 and 8410 in the first region, from 7420 and 8420 in the second, and so on.
@@ -41,7 +41,7 @@ x-environment: &environment
   KVORUM_WAN: ${KVORUM_WAN:-true}
   KVORUM_SEED: ${KVORUM_SEED:-1}
   # Advertised to clients on this machine. They must match the `ports` below; --port-offset moves both.
-  KVORUM_PUBLISHED_PORTS: >-
+  KVORUM_PUBLISHED_PORTS: &published >-
     us-east4-a=7410/8410,
     us-east4-b=7411/8411,
     us-east4-c=7412/8412,
@@ -55,6 +55,7 @@ services:
     <<: *container
     build: *build
     profiles: [deploy]
+    attach: false
     environment: { <<: *environment, KVORUM_DATACENTER: us-east4-a }
     networks: [us-east4, wan]
     volumes: [{ type: volume, source: us-east4-a, target: /data }]
@@ -62,6 +63,7 @@ services:
   us-east4-b:
     <<: *datacenter
     profiles: [deploy]
+    attach: false
     environment: { <<: *environment, KVORUM_DATACENTER: us-east4-b }
     networks: [us-east4, wan]
     volumes: [{ type: volume, source: us-east4-b, target: /data }]
@@ -69,6 +71,7 @@ services:
   us-east4-c:
     <<: *datacenter
     profiles: [deploy]
+    attach: false
     environment: { <<: *environment, KVORUM_DATACENTER: us-east4-c }
     networks: [us-east4, wan]
     volumes: [{ type: volume, source: us-east4-c, target: /data }]
@@ -76,6 +79,7 @@ services:
   europe-west3-a:
     <<: *datacenter
     profiles: [deploy]
+    attach: false
     environment: { <<: *environment, KVORUM_DATACENTER: europe-west3-a }
     networks: [europe-west3, wan]
     volumes: [{ type: volume, source: europe-west3-a, target: /data }]
@@ -83,6 +87,7 @@ services:
   europe-west3-b:
     <<: *datacenter
     profiles: [deploy]
+    attach: false
     environment: { <<: *environment, KVORUM_DATACENTER: europe-west3-b }
     networks: [europe-west3, wan]
     volumes: [{ type: volume, source: europe-west3-b, target: /data }]
@@ -90,6 +95,7 @@ services:
   asia-southeast1-a:
     <<: *datacenter
     profiles: [deploy]
+    attach: false
     environment: { <<: *environment, KVORUM_DATACENTER: asia-southeast1-a }
     networks: [asia-southeast1, wan]
     volumes: [{ type: volume, source: asia-southeast1-a, target: /data }]
@@ -97,10 +103,30 @@ services:
   asia-southeast1-b:
     <<: *datacenter
     profiles: [deploy]
+    attach: false
     environment: { <<: *environment, KVORUM_DATACENTER: asia-southeast1-b }
     networks: [asia-southeast1, wan]
     volumes: [{ type: volume, source: asia-southeast1-b, target: /data }]
     ports: ["127.0.0.1:7431:7400", "127.0.0.1:8431:8400"]
+
+  # Prints the addresses once every region serves, and serves the console. It has no access to the Docker engine.
+  # The datacenters' logs are not attached; `docker compose logs` shows them.
+  kvorum-console:
+    <<: *datacenter
+    profiles: [deploy]
+    command: [console, --cluster, compose, --port, "7409"]
+    # So that it stops first, and can still drop its temporary database.
+    depends_on: [us-east4-a, us-east4-b, us-east4-c, europe-west3-a, europe-west3-b, asia-southeast1-a, asia-southeast1-b]
+    healthcheck: { test: [CMD, test, -s, /tmp/console-url], retries: 24 }
+    environment:
+      KVORUM_CLUSTER_SIDE: inside
+      KVORUM_COMPOSE_TOPOLOGY: *topology
+      KVORUM_ACCESS_TOKEN: ${KVORUM_ACCESS_TOKEN:-development-only}
+      KVORUM_PUBLISHED_PORTS: *published
+      KVORUM_LAG_COMMAND: docker compose run --rm scenario replication-lag
+    tmpfs: [/tmp, /data]
+    networks: [wan]
+    ports: ["127.0.0.1:7409:7409"]
 
   # One region with one datacenter, for development.
   single:
@@ -174,3 +200,4 @@ volumes:
   asia-southeast1-a:
   asia-southeast1-b:
   single:
+# Checksum, by which `kvorum compose up` knows that it may replace this file: 735c0f92

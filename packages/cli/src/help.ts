@@ -4,8 +4,7 @@ import type { TextSink } from "./output/sink.ts";
 
 /** The commands and their output are lines of README.md, whose samples the manual's test runs. */
 const USES = `Compose up a multi-region cluster, with the primary region first:
-  $ kvorum compose --topology us-east-1,eu-west-1,ap-south-1,sa-east-1 > compose.kvorum.yaml
-  $ COMPOSE_IGNORE_ORPHANS=1 docker compose -f compose.kvorum.yaml up -d --build --wait
+  $ kvorum compose up --topology us-east-1,eu-west-1,ap-south-1,sa-east-1
 Measure replication lag with a script:
   $ kvorum scenario new lag.ts --topology us-east-1,eu-west-1,ap-south-1,sa-east-1
   $ kvorum run lag.ts --on sim
@@ -17,7 +16,7 @@ Choose the consistency of each read, with openKv from "kvorum":
 
 /** The commands that a new user needs first. */
 const COMMON_SUMMARIES: Readonly<Record<string, string>> = {
-  compose: "print a Docker Compose file for a cluster",
+  compose: "start, stop or print a Docker Compose cluster",
   up: "start a cluster of local processes",
   down: "stop a cluster",
   status: "show each datacenter's role and replication lag",

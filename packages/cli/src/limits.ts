@@ -112,3 +112,14 @@ export const SAMPLED_HEAP_GROWTH_PERCENT = 100;
 
 /** For --processes: more than any topology has datacenters. */
 export const PROCESSES_MAX = 1_000;
+
+/** Waiting for a Compose cluster. Its containers start in a few seconds, and in a minute on a busy machine. */
+export const COMPOSE_START = {
+  pollMs: 250,
+  /** From then on one datacenter per region is enough, and the missing regions are named. */
+  lateMs: 30_000,
+  latePollMs: 2_000,
+  timeoutMs: 180_000,
+  /** Covers a first election. */
+  leaderTimeoutMs: 30_000,
+} as const;

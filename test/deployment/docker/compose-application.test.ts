@@ -57,14 +57,14 @@ test("compose: the README's program survives the loss of each container, and the
     "compose.yaml",
     `services: { app: { image: "\${BASE_IMAGE:-node:24-bookworm-slim}", command: [sleep, infinity] } }`,
   );
-  const { print, up, compose } = composeCommandsOf(project, { way: "no-file", portOffset: PORT_OFFSET });
+  const { start, compose } = composeCommandsOf(project, { way: "no-file", portOffset: PORT_OFFSET });
   cleanup.defer(async () => {
     await project.run(
       `${compose} down -v -t 0; docker compose down -t 0; docker image rm --no-prune kvorum:${project.name}`,
     );
   });
-  await project.mustRun(`docker compose up -d; ${print.replace("regions.yaml", "us-east-1,ap-south-1")}`);
-  expect(await project.mustRun(up)).not.toContain("orphan");
+  await project.mustRun("docker compose up -d");
+  expect(await project.mustRun(start.replace("regions.yaml", "us-east-1,ap-south-1"))).not.toContain("orphan");
 
   // The program repeats its calls for each line of input.
   const program = sdkSampleOf(project)

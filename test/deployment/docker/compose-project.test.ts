@@ -15,7 +15,7 @@ const root = realpathSync(mkdtempSync(join(tmpdir(), "kvorum-compose-project-"))
 const running = join(root, "first", NAME);
 
 function shell(directory: string, script: string): Promise<{ readonly exitCode: unknown; readonly output: string }> {
-  const prelude = `exec 2>&1; kvorum() { "${process.execPath}" "${KVORUM}" "$@"; }`;
+  const prelude = `exec 2>&1; kvorum() { "${process.execPath}" "${KVORUM}" "$@"; }; npx() { "$@"; }`;
   return new Promise((resolve) => {
     execFile("bash", ["-ec", `${prelude}; ${script}`], { cwd: directory }, (error, output) =>
       resolve({ exitCode: error?.code ?? 0, output }),

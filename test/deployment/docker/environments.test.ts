@@ -68,7 +68,10 @@ for (const [index, environment] of drawEnvironments(Number(process.env.PROPERTY_
       await project.mustRun(`kvorum fault kill ${LEARNER} --cluster compose`);
       expect(await project.mustRun(`${commands.compose} ps --all --format '{{.State}}' ${LEARNER}`)).toBe("exited\n");
     });
-    await attempt("down", () => project.mustRun(`${commands.compose} down -v -t 0`));
+    await attempt("down", async () => {
+      await project.mustRun("kvorum compose down --volumes");
+      expect(await project.mustRun(`${commands.compose} ps --all --quiet`)).toBe("");
+    });
     await attempt("tutorial", async () => {
       await using terminal = await project.open();
       // The README has used npx. It would double the time of each command, and hide the exit code after Ctrl-C.
@@ -113,8 +116,8 @@ async function startCopy(project: UserProject, portOffset: number): Promise<() =
   await project.mustRun(
     `cp -a "${checkout}" "${checkout}-copy"; test "${member}" = "${directory}" || mv "${member}" "${directory}"`,
   );
-  const { print, up, compose } = composeCommandsOf(project, { way: "no-file", portOffset });
-  await project.mustRun(`${print}; ${up}; kvorum up --detach --topology regions.yaml`, { directory });
+  const { start, compose } = composeCommandsOf(project, { way: "no-file", portOffset });
+  await project.mustRun(`${start}; kvorum up --detach --topology regions.yaml`, { directory });
   await project.mustRun(`kvorum set '["copy"]' 1 --cluster compose; kvorum set '["copy"]' 2`, { directory });
   const script = `docker inspect --format '{{.Id}} {{.State.Status}} {{.State.StartedAt}}' $(${compose} ps --all --quiet)
     kvorum export - --cluster compose 2> /dev/null | grep '"key"'; kvorum export - 2> /dev/null | grep '"key"'`;

@@ -28,52 +28,48 @@ export const INPUT_FILES = {
 
 /** The commands of the README's first use, for one checkout. */
 export interface ComposeCommands {
-  readonly print: string;
+  /** Starts the cluster, and prints its block. */
+  readonly start: string;
   /** `docker compose`, with the options that select the project. */
   readonly compose: string;
-  readonly up: string;
 }
 
 export function composeCommandsOf(
   project: UserProject,
   { way, portOffset }: { readonly way: UserProject["environment"]["compose"]; readonly portOffset: number },
 ): ComposeCommands {
-  const [print, up] = commandsUnder(project, "Compose up a multi-region cluster").map(({ command }) => command);
-  const [, command = "", saved = ""] = /^(.*) > (\S+)$/.exec(print ?? "") ?? [];
-  const [, usual = "", rest = ""] = /^((?:\w+=\w+ )?docker compose(?: -f \S+)?) (.*)/.exec(up ?? "") ?? [];
-  const compose = {
-    "no-file": usual,
-    dotenv: usual,
-    include: "docker compose",
-    "project-flag": `${usual} -p ${project.name}-flag`,
-  }[way];
-  // Environments run side by side. The manual of 0.6.0 says to change the ports in the file.
-  const movePorts = project.toolbox.page("docs/guides/containers.md").includes("--port-offset")
-    ? `--port-offset ${portOffset}`
-    : `| perl -pe 's/(?<=127.0.0.1:)(\\d+)/$1 + ${portOffset}/ge'`;
+  const [{ command = "false" } = {}] = commandsUnder(project, "Compose up a multi-region cluster");
+  // Environments run side by side.
+  const up = command.replace(/--topology \S+/, `--topology regions.yaml --port-offset ${portOffset}`);
+  const usual = `COMPOSE_IGNORE_ORPHANS=1 docker compose -f ${INCLUDED_FILE}`;
+  if (way !== "project-flag") {
+    return { start: up, compose: way === "include" ? "docker compose" : usual };
+  }
+  const compose = `${usual} -p ${project.name}-flag`;
+  const print = `${up.replace("compose up", "compose")} > ${INCLUDED_FILE}`;
   return {
-    print: `${command.replace(/--topology \S+/, "--topology regions.yaml")} ${movePorts} > ${way === "include" ? INCLUDED_FILE : saved}`,
+    start: `${print}; ${compose} up -d --build --wait; ${compose} logs --no-log-prefix kvorum-console`,
     compose,
-    up: `${compose} ${rest}`,
   };
 }
 
 /** @returns the gRPC address of the second region */
-export async function composeUp(project: UserProject, { print, compose, up }: ComposeCommands): Promise<string> {
-  const [, , status] = commandsUnder(project, "Compose up a multi-region cluster");
-  const { command = "", sample = "" } = status ?? {};
-  await project.mustRun(`${print}\n${up}`);
-  const output = await project.mustRun(command);
-  expect(output).toContain("2 of 2 datacenters up");
+export async function composeUp(project: UserProject, { start, compose }: ComposeCommands): Promise<string> {
+  const [{ sample = "" } = {}] = commandsUnder(project, "Compose up a multi-region cluster");
+  const output = await project.mustRun(start);
   // Longer ports widen the columns.
   const [wanted = "", found = ""] = [sample, output].map((text) => text.replace(/ +/g, " "));
-  expectSample(command, wanted.replace(OTHER_REGIONS, "").replace(/term \d.*/, "…"), found);
-  expect(project.toolbox.page("README.md")).toContain(" run --rm scenario replication-lag`");
+  const expected = wanted
+    .replace(OTHER_REGIONS, "")
+    .replace("9 datacenters in 4", "2 datacenters in 2")
+    .replace(/^stop .*/m, "");
+  expectSample(start, expected, found);
+  expect(await project.mustRun("kvorum status --cluster compose")).toContain("2 of 2 datacenters up");
   const measured = await project.run(`${compose} run --rm -v "$PWD/short.yaml:/work/short.yaml" scenario short.yaml`);
   // Exit code 1 is a failed check, such as that of the links' timing, which is not under test here.
   expect(measured.exitCode, measured.output).toBeOneOf([0, 1]);
   await project.mustRun("test -s reports/short/report.html");
-  return /^ap-south-1 +(\S+)/m.exec(output)?.[1] ?? "";
+  return /^ap-south-1 +Mumbai +(\S+)/m.exec(output)?.[1] ?? "";
 }
 
 /** The script must also pass tsc, after the change that `scenario new` asks for. */

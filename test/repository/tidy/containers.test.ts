@@ -88,6 +88,22 @@ test("compose: a cluster with other members gets other volumes, and an offset mo
   expect(portsOf(moved)).toEqual(portsOf(two).map((port) => port + 100));
 });
 
+test("compose: only the console is attached, on the host's loopback, and no service gets the engine", () => {
+  const named = "eastus,westus2";
+  const text = composeFileOf(topologyFrom(named), { named, buildContext: "./node_modules/kvorum", portOffset: 100 });
+  const { services } = parse(text, { merge: true, maxAliasCount: -1 });
+  const attached = Object.keys(services).filter((name) => services[name].attach !== false && !services[name].profiles);
+  expect(attached).toEqual(["kvorum-console"]);
+  expect(services["kvorum-console"].ports).toEqual(["127.0.0.1:7509:7509"]);
+  expect(text).not.toContain("docker.sock");
+});
+
+test("compose: the volumes keep the names that 0.7.0 and 0.8.0 gave them", () => {
+  const named = "us-east-1,eu-west-1,ap-south-1,sa-east-1";
+  const text = composeFileOf(topologyFrom(named), { named, buildContext: "./node_modules/kvorum", portOffset: 0 });
+  expect(Object.keys(parse(text, { maxAliasCount: -1 }).volumes)).toContain("us-east-1-a-af32989a");
+});
+
 test("compose: the repository's cluster keeps its released name and ports", () => {
   const { datacenters, site } = readComposeCluster(REPOSITORY_DIRECTORY);
   expect(site.project).toMatchObject({ project: "kvorum", wanNetwork: "kvorum_wan" });

@@ -3,8 +3,9 @@
 import { once } from "node:events";
 import { mustFindCluster } from "@kvorum/cluster";
 import { type Command, Option } from "commander";
+import { announceCluster } from "../compose/announce-cluster.ts";
 import { openAddress, pageMessages } from "../console/console-address.ts";
-import { showCluster } from "../console/show-cluster.ts";
+import { isInContainer, showCluster } from "../console/show-cluster.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runInterruptible, writeReport } from "../frame/run-command.ts";
 import { CliCommand, integerBetween } from "../input/options.ts";
@@ -53,7 +54,17 @@ async function runConsole(context: CliContext, options: ConsoleOptions): Promise
   await runInterruptible(context, options, async ({ signal }) => {
     const record = mustFindCluster(context.directory, options.cluster);
     await using shown = await showCluster(context, record, options.port ?? null);
-    await serveUntilInterrupted(context, { ...options, url: shown.url, signal });
+    if (isInContainer(record)) {
+      // A stop before the cluster is ready is no error.
+      await announceCluster(context, record, { url: shown.url, signal }).catch((error: unknown) => {
+        if (!signal.aborted) {
+          throw error;
+        }
+      });
+      await untilAborted(signal);
+    } else {
+      await serveUntilInterrupted(context, { ...options, url: shown.url, signal });
+    }
     return null;
   });
 }
@@ -76,6 +87,10 @@ async function serveUntilInterrupted(
   const opened = open && (await openAddress(url));
   writeReport(context, options, { document: { url, opened }, text: `${url}\n` });
   context.stderr.write(context.errorPaint.faint("Ctrl-C stops the server.\n"));
+  await untilAborted(signal);
+}
+
+async function untilAborted(signal: AbortSignal): Promise<void> {
   if (!signal.aborted) {
     await once(signal, "abort");
   }

@@ -1,5 +1,5 @@
 // Serves the console of a running cluster for the duration of a command.
-import { type ClusterRecord, LiveCluster } from "@kvorum/cluster";
+import { type ClusterRecord, ComposeSite, LiveCluster } from "@kvorum/cluster";
 import type { ConsoleOptions } from "@kvorum/console/server";
 import type { CliContext } from "../frame/cli-context.ts";
 import { pageMessages } from "./console-address.ts";
@@ -25,7 +25,13 @@ export async function showCluster(
   if (record.site.kind === "hosts") {
     await cluster.status(); // report a rejected token as an error, not as a page with all nodes down
   }
-  const { url } = opened.use(await startConsole({ cluster, port, ...application, onMessage: pageMessages(context) }));
+  const options = { cluster, port, isInContainer: isInContainer(record), ...application };
+  const { url } = opened.use(await startConsole({ ...options, onMessage: pageMessages(context) }));
   const parts = opened.move();
   return { url, [Symbol.asyncDispose]: () => parts.disposeAsync() };
+}
+
+/** Whether this command runs as a service of the cluster's Compose project. */
+export function isInContainer({ site }: ClusterRecord): boolean {
+  return site instanceof ComposeSite && site.project.side === "inside";
 }

@@ -90,9 +90,32 @@ export {
 } from "./live/cluster-record.ts";
 export { describeRecord, readClusterStatus } from "./live/cluster-status.ts";
 export { COMPOSE_CLUSTER, findComposeLeftover, readComposeCluster } from "./live/containers/compose-cluster.ts";
-export { COMPOSE_FILE_NAME, composeFileOf, PORT_OFFSET_MAX } from "./live/containers/compose-file.ts";
+export {
+  type ComposeDirectory,
+  type DirectoryCluster,
+  readComposeDirectory,
+  topologyOptionOf,
+} from "./live/containers/compose-directory.ts";
+export { removeContainers, removeVolumes } from "./live/containers/compose-down.ts";
+export {
+  COMPOSE_FILE_NAME,
+  CONSOLE_SERVICE,
+  CONSOLE_URL_FILE,
+  composeFileOf,
+  digestOf,
+  PORT_OFFSET_MAX,
+} from "./live/containers/compose-file.ts";
 export { attachmentsOf, ComposeSite, EMPTY_DATA } from "./live/containers/compose-site.ts";
 export { advertisesOtherAddresses, mappedTargetOf } from "./live/containers/compose-targets.ts";
+export {
+  type ComposeStart,
+  readConsoleState,
+  requireEngine,
+  requireFreePorts,
+  requireOwnProject,
+  startContainers,
+} from "./live/containers/compose-up.ts";
+export { findOwnFile, type PrintedFile } from "./live/containers/printed-file.ts";
 export { hasComposeCluster } from "./live/containers/started-project.ts";
 export { addDatacenter, removeDatacenter } from "./live/datacenter-commands.ts";
 export { LiveOperator } from "./live/failover/live-operator.ts";

@@ -108,6 +108,8 @@ export const DAY_MS: number = 24 * 60 * 60 * 1000;
 export const DOCTOR_TIMEOUT_MS = 5_000;
 /** A command that did not ask for containers must not hang with their engine. */
 export const ENGINE_LOOKUP_TIMEOUT_MS = 15_000;
+/** The order of a cluster's regions is recovered from its volumes by trying each. Seven regions have 5,040 orders. */
+export const ORDERED_REGIONS_MAX = 7;
 /** Pings on each link: enough for a median. */
 export const DOCTOR_LINK_SAMPLES = 3;
 /** Warn if a certificate expires sooner, in days: leaves time to renew it after a holiday. */

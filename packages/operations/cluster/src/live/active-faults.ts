@@ -6,8 +6,13 @@ import { isDeepStrictEqual } from "node:util";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { AdminConnection, SavedFaults } from "@kvorum/protocol";
 import { datacentersOf, type Topology, type WanChange, WanModel } from "@kvorum/wan";
-import type { LinksInForce } from "../cluster.ts";
-import { mergeReportedLinks, withoutHealthy } from "../operator/reported-faults.ts";
+import type { ClusterStatus, LinksInForce } from "../cluster.ts";
+import {
+  linksFromStatus,
+  mergeReportedLinks,
+  slowDisksFromStatus,
+  withoutHealthy,
+} from "../operator/reported-faults.ts";
 import { callNode, runningNodes } from "./call-nodes.ts";
 import { type ClusterRecord, type DatacenterRecord, nameOfCluster } from "./cluster-record.ts";
 import { readSavedFaults, saveFaults } from "./saved-faults.ts";
@@ -84,6 +89,25 @@ export async function pruneFaults(record: ClusterRecord, remaining: Topology): P
 export async function catchUpNodes(record: ClusterRecord, nodes: readonly DatacenterRecord[]): Promise<void> {
   if ((await findSavedFaults(record)) !== null) {
     await sendSaved(record, nodes);
+  }
+}
+
+/** The console in a Compose project changes faults without access to the saved ones, so the running containers are asked for them. */
+export async function adoptReportedFaults(
+  record: ClusterRecord,
+  readStatus: () => Promise<ClusterStatus>,
+): Promise<void> {
+  if (record.site.kind !== "containers" || (await findSavedFaults(record)) === null) {
+    return;
+  }
+  const status = await readStatus();
+  const answered: readonly string[] = status.datacenters.flatMap(({ node }) => node?.datacenter ?? []);
+  if (answered.length > 0) {
+    await saveFaults(record, (saved) => {
+      const ofOthers = Object.entries(saved.slowDisks ?? {}).filter(([datacenter]) => !answered.includes(datacenter));
+      const slowDisks = { ...Object.fromEntries(ofOthers), ...slowDisksFromStatus(status) };
+      return { ...saved, links: linksFromStatus(status), slowDisks };
+    });
   }
 }
 

@@ -3,6 +3,7 @@
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import type { ClientAccess } from "@kvorum/protocol";
 import { placeSuggestion, type Topology } from "@kvorum/wan";
+import type { FaultAction } from "../faults/faults.ts";
 import type { NodeSettings } from "./node-settings.ts";
 
 /** One datacenter: one node. */
@@ -122,6 +123,8 @@ export interface Site {
   findInstance(record: ClusterRecord): Promise<string | null>;
   /** Why processes cannot be signalled or started from here; null if they can. */
   whyOutOfReach(): Promise<string | null>;
+  /** @throws KvorumError invalid_argument — the fault must be injected from elsewhere; the message has the command */
+  requireReach?(record: ClusterRecord, action: FaultAction): void;
   /** Freezes it; on another host for `forMs` only. @throws KvorumError unreachable — it does not run */
   pause(record: ClusterRecord, node: DatacenterRecord, forMs?: number): Promise<void>;
   /** Resumes it. @throws KvorumError unreachable — it does not run */

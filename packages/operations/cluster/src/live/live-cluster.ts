@@ -32,6 +32,7 @@ import { DEFAULT_RUN } from "../operator/operator.ts";
 import { linksFromStatus, slowDisksFromStatus } from "../operator/reported-faults.ts";
 import { transferLeadershipTo } from "../operator/transfer-leadership.ts";
 import {
+  adoptReportedFaults,
   catchUpNodes,
   configureAdversary,
   configureDisks,
@@ -70,6 +71,7 @@ export class LiveCluster implements Cluster {
   #deafUntilMs = 0;
   /** Cached: a scenario opens many clients. */
   #areLinksReal: boolean | undefined;
+  #adopted: Promise<void> | undefined;
 
   constructor(record: ClusterRecord) {
     this.topology = record.topology;
@@ -89,12 +91,14 @@ export class LiveCluster implements Cluster {
   }
 
   async links(): Promise<LinksInForce> {
+    await this.#adoptFaults();
     return (await findSavedFaults(this.#initial)) === null
       ? linksFromStatus(await this.status())
       : readWanSettings(this.#initial);
   }
 
   async slowDisks(): Promise<SlowDisks> {
+    await this.#adoptFaults();
     const saved = await findSavedFaults(this.#initial);
     return saved === null ? slowDisksFromStatus(await this.status()) : (saved.slowDisks ?? {});
   }
@@ -116,8 +120,10 @@ export class LiveCluster implements Cluster {
     return new Kv({ submitter, database, consistency: "strong", timeoutMs, bookmark, audit: auditOf(name), observer });
   }
 
-  inflict(action: FaultAction, run: Partial<FaultRun> = {}): Promise<FaultEffect> {
-    return injectFault(action, this.faultControls(run), run);
+  async inflict(action: FaultAction, run: Partial<FaultRun> = {}): Promise<FaultEffect> {
+    this.#initial.site.requireReach?.(this.record, action);
+    await this.#adoptFaults();
+    return await injectFault(action, this.faultControls(run), run);
   }
 
   async failOver(
@@ -147,6 +153,12 @@ export class LiveCluster implements Cluster {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  /** Once, before the first fault: a node that this cluster resumes or restarts has missed changes, and must not be asked. */
+  #adoptFaults(): Promise<void> {
+    this.#adopted ??= adoptReportedFaults(this.#initial, () => this.status());
+    return this.#adopted;
   }
 
   async #hasRealLinks(): Promise<boolean> {
@@ -274,7 +286,10 @@ export class LiveCluster implements Cluster {
   }
 
   #inOrder<T>(tell: () => Promise<T>): Promise<T> {
-    const done = this.#notified.then(() => this.clock.sleepUntil(this.#deafUntilMs, DEFAULT_RUN.signal)).then(tell);
+    const done = this.#notified
+      .then(() => this.#adoptFaults())
+      .then(() => this.clock.sleepUntil(this.#deafUntilMs, DEFAULT_RUN.signal))
+      .then(tell);
     this.#notified = done.catch(() => {}); // the caller receives the error
     return done;
   }

@@ -26,6 +26,8 @@ export interface ConsoleOptions extends PageOptions {
   readonly cluster: Cluster;
   /** Null: the default port, or any free port if that is in use. */
   readonly port: number | null;
+  /** See listenOnLoopback. */
+  readonly isInContainer?: boolean;
   /** With it the console opens on the Requests view. */
   readonly profile?: ProfileSource | undefined;
   readonly races?: RaceSource | undefined;
@@ -82,7 +84,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     addDataRoutes(app, data);
   }
   addPage(app, "live.html", options);
-  const server = await listenOnLoopback(app, port);
+  const server = await listenOnLoopback(app, port, options);
   return {
     // Browsers do not send the fragment, so it appears in no log.
     url: `${server.url}/#${token}`,

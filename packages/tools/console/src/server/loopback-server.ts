@@ -17,25 +17,31 @@ export interface LoopbackServer extends AsyncDisposable {
 
 /**
  * @param port null: the default port, or any free port if that is in use
+ * @param options.isInContainer listens on all interfaces of the container, whose port Compose publishes on the host's loopback
  * @throws KvorumError port_busy — the requested port is in use
  */
-export async function listenOnLoopback(app: Hono, port: number | null): Promise<LoopbackServer> {
+export async function listenOnLoopback(
+  app: Hono,
+  port: number | null,
+  { isInContainer = false }: { readonly isInContainer?: boolean } = {},
+): Promise<LoopbackServer> {
+  const host = isInContainer ? "0.0.0.0" : HOST;
   const server = createAdaptorServer({ fetch: app.fetch }) as Server;
   if (port !== null) {
-    await listen(server, port);
+    await listen(server, host, port);
   } else {
-    await listen(server, CONSOLE_PORT_DEFAULT).catch(() => listen(server, 0));
+    await listen(server, host, CONSOLE_PORT_DEFAULT).catch(() => listen(server, host, 0));
   }
   const { port: actual } = server.address() as AddressInfo;
   return { url: `http://${HOST}:${actual}`, [Symbol.asyncDispose]: () => close(server) };
 }
 
-async function listen(server: Server, port: number): Promise<void> {
-  server.listen(port, HOST);
+async function listen(server: Server, host: string, port: number): Promise<void> {
+  server.listen(port, host);
   try {
     await once(server, "listening");
   } catch (cause) {
-    throw new KvorumError("port_busy", `cannot listen on ${HOST}:${port}`, { cause });
+    throw new KvorumError("port_busy", `cannot listen on ${host}:${port}`, { cause });
   }
 }
 

@@ -13,6 +13,11 @@ export type Address = Pick<DatacenterRecord, "host" | "grpcPort" | "httpPort">;
 
 /** A project's gRPC and HTTP ports are 1,000 apart, so offsets that differ by this much never collide. */
 const PORT_OFFSET_STEP = 10_000;
+/** The offsets that are advised when the usual ports are in use. */
+export const PORT_OFFSETS: readonly number[] = Array.from(
+  { length: PORT_OFFSET_MAX / PORT_OFFSET_STEP },
+  (_, i) => (i + 1) * PORT_OFFSET_STEP,
+);
 
 /**
  * A running container's own ports take precedence over the file, which may have changed since. Without an engine, nothing is verified.
@@ -124,9 +129,7 @@ function takenPortAdvice(holder: Container, others: readonly Container[], { comm
 
 function movePortsAdvice(containers: readonly Container[]): string {
   const ports = containers.flatMap((it) => it.ports.map(({ published }) => published - CONTAINER_PORTS.grpcPort));
-  const free = Array.from({ length: PORT_OFFSET_MAX / PORT_OFFSET_STEP }, (_, i) => (i + 1) * PORT_OFFSET_STEP).find(
-    (offset) => ports.every((port) => port < offset || port >= offset + PORT_OFFSET_STEP),
-  );
+  const free = PORT_OFFSETS.find((offset) => ports.every((port) => port < offset || port >= offset + PORT_OFFSET_STEP));
   return `print this directory's file again, with the same --topology and ${free === undefined ? "another --port-offset" : `--port-offset ${free}`}`;
 }
 

@@ -15,19 +15,25 @@ export interface ComposeFileOptions {
 
 /** The name under which the manual saves the file. Compose does not load it by itself, so it cannot hide the application's own. */
 export const COMPOSE_FILE_NAME = "compose.kvorum.yaml";
-/**
- * The file names no project, so that each checkout has its own. It therefore shares the project with the application's file, whose
- * containers `up` and `run` would call orphans, and advise to remove.
- */
-export const IGNORE_ORPHANS = "COMPOSE_IGNORE_ORPHANS=1";
+/** Prints where the cluster is, and serves its console. An application that includes the file may have a service `console` of its own. */
+export const CONSOLE_SERVICE = "kvorum-console";
+/** Where that service saves its URL, which contains a new token at each start. */
+export const CONSOLE_URL_FILE = "/tmp/console-url";
 /** Where the service `scenario` has the project's ./reports. */
 export const REPORTS_MOUNT = "/work/reports";
 /** Keeps the published ports of a few hundred regions below 65535. */
 export const PORT_OFFSET_MAX = 50_000;
 
+/** The part of a topology that decides which volumes its cluster has. */
+export interface Members {
+  readonly primaryRegion: string;
+  readonly regions: readonly { readonly region: string; readonly datacenters: readonly string[] }[];
+}
+
 interface ServiceSettings {
   readonly wan: string;
-  readonly hasProfile: boolean;
+  /** The repository's own file. */
+  readonly isOwn: boolean;
   readonly volumeSuffix: string;
   readonly portOffset: number;
 }
@@ -37,7 +43,11 @@ export const CONTAINER_PORTS = { grpcPort: 7400, httpPort: 8400 } as const;
 
 /** A region's published ports start at a multiple of this. */
 const PORTS_PER_REGION = 10;
-const RESERVED_NAMES: readonly string[] = ["single", "scenario", "archive"];
+/** Below the first region's ports, and above those that `kvorum up` takes for the default topology. */
+const CONSOLE_PORT = 7409;
+/** The services that are no datacenter of the topology. */
+export const RESERVED_NAMES: readonly string[] = ["single", "scenario", "archive", CONSOLE_SERVICE];
+const CHECKSUM_LINE = /^# Checksum, by which .*: ([0-9a-f]{8})\n/m;
 
 /** @throws KvorumError invalid_argument — a region or a datacenter has the name of another service */
 export function composeFileOf(topology: Topology, { named, buildContext, portOffset }: ComposeFileOptions): string {
@@ -55,13 +65,14 @@ export function composeFileOf(topology: Topology, { named, buildContext, portOff
   const volumeSuffix = isOwn ? "" : `-${digestOf(topology)}`;
   const reference = findNamedTopology(named) === undefined ? JSON.stringify(topology) : named;
   const keys = (names: readonly string[]): string => names.map((name) => `  ${name}:\n`).join("");
-  const settings = { wan, hasProfile: isOwn, volumeSuffix, portOffset };
+  const settings = { wan, isOwn, volumeSuffix, portOffset };
   const published = [...portOffsetsOf(topology, portOffset)]
     .map(([name, offset]) => `    ${name}=${CONTAINER_PORTS.grpcPort + offset}/${CONTAINER_PORTS.httpPort + offset}`)
     .join(",\n");
-  return `${headerOf(topology, { isOwn, portOffset })}
+  const text = `${headerOf(topology, { isOwn, portOffset })}
 ${sharedSettings({ reference, buildContext, published })}services:
 ${datacenterServices(topology, settings)}
+${consoleService(topology, settings)}
 ${otherServices(settings)}# A region's datacenters share a network, and all datacenters share \`${wan}\`. Docker resolves names in the order of the
 # network names: as long as \`${wan}\` sorts last, siblings communicate inside their region, and keep doing so when \`kvorum
 # fault disconnect\` partitions it. A service of yours is in a region if it joins that region's network, and not \`${wan}\`.
@@ -69,13 +80,43 @@ networks:
 ${keys([...regions, wan, "single"])}
 volumes:
 ${keys([...["archive", ...datacenters].map((name) => name + volumeSuffix), "single"])}`;
+  return `${text}# Checksum, by which \`kvorum compose up\` knows that it may replace this file: ${checksumOf(text)}\n`;
+}
+
+/** False also for a file of 0.8.0 or earlier, which has no checksum. Git may have changed the line ends. */
+export function isUnedited(text: string): boolean {
+  const printed = text.replaceAll("\r\n", "\n");
+  return CHECKSUM_LINE.exec(printed)?.[1] === checksumOf(printed.replace(CHECKSUM_LINE, ""));
+}
+
+function checksumOf(text: string): string {
+  return createHash("sha256").update(text).digest("hex").slice(0, 8);
+}
+
+/** The ports that `docker compose up` publishes on the host. */
+export function hostPortsOf(topology: Topology, portOffset: number): readonly number[] {
+  const offsets = [...portOffsetsOf(topology, portOffset).values()];
+  return [
+    CONSOLE_PORT + portOffset,
+    ...offsets.flatMap((offset) => Object.values(CONTAINER_PORTS).map((port) => port + offset)),
+  ];
 }
 
 function headerOf(
   { name }: Topology,
   { isOwn, portOffset }: { readonly isOwn: boolean; readonly portOffset: number },
 ): string {
-  const compose = isOwn ? "docker compose" : `${IGNORE_ORPHANS} docker compose -f ${COMPOSE_FILE_NAME}`;
+  const commands = isOwn
+    ? `#   docker compose up --build                          starts, and prints the addresses and the console's URL
+#   docker compose run --rm scenario replication-lag   measures from inside, report in ./reports
+#   docker compose down -v                             stops, and removes the data
+#   docker compose up -d --build --wait single         one region, one datacenter, no WAN`
+    : `#   npx kvorum compose up                              starts, and prints the addresses and the console's URL
+#   npx kvorum run replication-lag --cluster compose   measures, report in ./reports
+#   npx kvorum compose down                            stops; with --volumes it also removes the data
+#
+# \`docker compose -f ${COMPOSE_FILE_NAME} up --build\` works too. It calls the containers of this directory's other files orphans
+# unless COMPOSE_IGNORE_ORPHANS=1 is set. Do not pass --remove-orphans, which removes them.`;
   const portsOf = (region: number): string =>
     Object.values(CONTAINER_PORTS)
       .map((port) => port + portOffset + region * PORTS_PER_REGION)
@@ -83,10 +124,7 @@ function headerOf(
   return `# The topology \`${name}\` in containers, with real-world latencies between its regions. Printed by \`kvorum compose\`.
 # Needs Docker Compose 2.20 or newer. See docs/guides/containers.md.
 #
-#   ${compose} up -d --build --wait
-#   ${compose} run --rm scenario replication-lag       measures from inside, report in ./reports
-#   ${compose} down -v                                 stops, and removes the data
-#   ${compose} up -d --build --wait single             one region, one datacenter, no WAN
+${commands}
 #
 # Each datacenter's name is its hostname, with ports 7400 (gRPC) and 8400 (HTTP). On this machine's loopback they count up
 # from ${portsOf(1)} in the first region, from ${portsOf(2)} in the second, and so on.
@@ -104,11 +142,8 @@ export function wanNetworkOf({ regions }: Topology): string {
 }
 
 /** Part of the volumes' names, so that a cluster never starts on the volumes of one with other members. */
-function digestOf({ primaryRegion, regions }: Topology): string {
-  return createHash("sha256")
-    .update(JSON.stringify([primaryRegion, regions]))
-    .digest("hex")
-    .slice(0, 8);
+export function digestOf({ primaryRegion, regions }: Members): string {
+  return checksumOf(JSON.stringify([primaryRegion, regions]));
 }
 
 /** By datacenter: what is added to CONTAINER_PORTS to get its published ports. */
@@ -124,14 +159,12 @@ export function portOffsetsOf({ regions }: Topology, portOffset: number): Readon
   return offsets;
 }
 
-function datacenterServices(
-  topology: Topology,
-  { wan, hasProfile, volumeSuffix, portOffset }: ServiceSettings,
-): string {
+function datacenterServices(topology: Topology, { wan, isOwn, volumeSuffix, portOffset }: ServiceSettings): string {
   const services = [...portOffsetsOf(topology, portOffset)].map(([datacenter, offset], i) => {
     const lines = [
       ...(i === 0 ? ["<<: *container", "build: *build"] : ["<<: *datacenter"]),
-      ...(hasProfile ? ["profiles: [deploy]"] : []),
+      ...(isOwn ? ["profiles: [deploy]"] : []),
+      "attach: false",
       `environment: { <<: *environment, KVORUM_DATACENTER: ${datacenter} }`,
       `networks: [${regionOf(topology, parseDatacenterId(datacenter))}, ${wan}]`,
       // In the short form, Compose would read a name of one letter as a Windows drive.
@@ -141,6 +174,29 @@ function datacenterServices(
     return `  ${datacenter}:\n${lines.map((line) => `    ${line}\n`).join("")}`;
   });
   return services.join("");
+}
+
+function consoleService(topology: Topology, { wan, isOwn, portOffset }: ServiceSettings): string {
+  const port = CONSOLE_PORT + portOffset;
+  // A clone needs nothing installed for its command.
+  const lagCommand = isOwn ? "\n      KVORUM_LAG_COMMAND: docker compose run --rm scenario replication-lag" : "";
+  return `  # Prints the addresses once every region serves, and serves the console. It has no access to the Docker engine.
+  # The datacenters' logs are not attached; \`docker compose logs\` shows them.
+  ${CONSOLE_SERVICE}:
+    <<: *datacenter${isOwn ? "\n    profiles: [deploy]" : ""}
+    command: [console, --cluster, compose, --port, "${port}"]
+    # So that it stops first, and can still drop its temporary database.
+    depends_on: [${datacentersOf(topology).join(", ")}]
+    healthcheck: { test: [CMD, test, -s, ${CONSOLE_URL_FILE}], retries: 24 }
+    environment:
+      KVORUM_CLUSTER_SIDE: inside
+      KVORUM_COMPOSE_TOPOLOGY: *topology
+      KVORUM_ACCESS_TOKEN: \${KVORUM_ACCESS_TOKEN:-development-only}
+      KVORUM_PUBLISHED_PORTS: *published${lagCommand}
+    tmpfs: [/tmp, /data]
+    networks: [${wan}]
+    ports: ["127.0.0.1:${port}:${port}"]
+`;
 }
 
 function publishedPorts(offset: number): string {
@@ -189,7 +245,7 @@ x-environment: &environment
   KVORUM_WAN: \${KVORUM_WAN:-true}
   KVORUM_SEED: \${KVORUM_SEED:-1}
   # Advertised to clients on this machine. They must match the \`ports\` below; --port-offset moves both.
-  KVORUM_PUBLISHED_PORTS: >-
+  KVORUM_PUBLISHED_PORTS: &published >-
 ${published}
 
 `;

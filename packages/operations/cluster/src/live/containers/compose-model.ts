@@ -8,7 +8,7 @@ import { parseTopology, parseYamlFile, schemaProblems, type Topology, topologyFr
 import { z } from "zod";
 import { TOPOLOGY_DEFAULT } from "../../topology/load-topology.ts";
 import { directoriesUpwards } from "../processes/started-clusters.ts";
-import { IGNORE_ORPHANS, REPORTS_MOUNT } from "./compose-file.ts";
+import { REPORTS_MOUNT } from "./compose-file.ts";
 import { type Answer, askProgram } from "./docker.ts";
 import { hostOf, type PublishedPort } from "./engine-containers.ts";
 
@@ -100,7 +100,8 @@ export function topologyOf(text: string = TOPOLOGY_DEFAULT): Topology {
 
 /** @param command see ComposeModel */
 export function startCommandOf(command: string): string {
-  return `${command.includes(" -f ") ? `${IGNORE_ORPHANS} ` : ""}${command} up -d --wait`;
+  // With -f, Compose would call the application's containers orphans.
+  return command.includes(" -f ") ? "npx kvorum compose up" : `${command} up -d --wait`;
 }
 
 /** The Compose that is installed, if any. */
@@ -121,13 +122,42 @@ export function findComposeVariable(
   );
 }
 
-/** Where Compose may have been called for this directory's cluster, nearest first. A checkout inside another one does not get that one's. */
+/** Where Compose may have been called for this directory's cluster, nearest first. */
 export function projectDirectoriesOf(startDirectory: string): readonly string[] {
+  return checkoutDirectoriesOf(startDirectory).filter((directory) => listYamlFiles(directory).length > 0);
+}
+
+/** This directory and its parents, up to the nearest printed file. A checkout inside another one does not get that one's. */
+export function checkoutDirectoriesOf(startDirectory: string): readonly string[] {
   const upwards = directoriesUpwards(startDirectory);
-  const last = upwards.findIndex(
-    (it) => existsSync(join(it, ".git")) || listYamlFiles(it).some((name) => isOwnFile(join(it, name))),
+  const last = upwards.findIndex((it) => existsSync(join(it, ".git")) || listPrintedFiles(it).length > 0);
+  return last === -1 ? upwards : upwards.slice(0, last + 1);
+}
+
+/** The names of the files that `kvorum compose` printed. */
+export function listPrintedFiles(directory: string): readonly string[] {
+  return listYamlFiles(directory).filter((name) => isOwnFile(join(directory, name)));
+}
+
+/** The project of a plain `docker compose`, if it has datacenters. */
+export function findUsualModel(directory: string): Omit<ComposeModel, "command"> | undefined {
+  const usual = askCompose(findComposeProgram(directory), directory, []);
+  return usual instanceof KvorumError ? undefined : usual && modelOf(usual, directory);
+}
+
+/**
+ * The projects that a printed file may belong to: that of a file which includes it, and that of `docker compose -f FILE`. Compose cannot be
+ * asked for the first, since the included file may be missing or empty at this moment.
+ */
+export function projectNamesOf(directory: string, fileName: string): readonly string[] {
+  const named = findComposeVariable("COMPOSE_PROJECT_NAME", directory);
+  const includer = DEFAULT_FILES.map((name) => readIfPossible(join(directory, name))).find(
+    (text) => text.includes(fileName) || OWN_FILE.test(text),
   );
-  return upwards.filter((directory, i) => (last === -1 || i <= last) && listYamlFiles(directory).length > 0);
+  const declared = /^name:[ \t]*["']?([\w-]+)["']?[ \t]*(?:#.*)?\r?$/m.exec(includer ?? "")?.[1];
+  const names = named === undefined ? [declared, projectNameDefault(directory)] : [named];
+  // Only Compose can substitute variables.
+  return names.filter((name) => name !== undefined).filter((name) => !name.includes("$"));
 }
 
 /** @returns undefined if Compose is not installed, finds no file or cannot print JSON, and an error if it rejects the project */
@@ -199,7 +229,7 @@ function findPrintedFile(startDirectory: string): string | undefined {
     return named;
   }
   for (const directory of directoriesUpwards(startDirectory)) {
-    const names = listYamlFiles(directory).filter((name) => isOwnFile(join(directory, name)));
+    const names = listPrintedFiles(directory);
     const usual = DEFAULT_FILES.find((name) => names.includes(name));
     if (usual === undefined && names.length > 1) {
       throw new KvorumError(
@@ -236,26 +266,33 @@ function readIfPossible(path: string): string {
   }
 }
 
-/** Names the project by the rules of the Compose specification. */
-function readPrintedFile(path: string): Services & Pick<ComposeModel, "project"> {
+/** By the rules of the Compose specification. */
+function projectNameDefault(directory: string): string {
+  return basename(directory)
+    .toLowerCase()
+    .replace(/[^\w-]/g, "")
+    .replace(/^[_-]+/, "");
+}
+
+/** @throws KvorumError invalid_config — an edit has made it invalid */
+export function readPrintedFile(path: string): Services & Pick<ComposeModel, "project"> {
   const file = parseYamlFile(readTextFile(path, path), path);
   const parsed = fileSchema.safeParse(file.value);
   if (!parsed.success) {
     throw file.errorOf(schemaProblems(parsed.error.issues, file.value));
   }
   const directory = dirname(path);
-  const nameDefault = basename(directory)
-    .toLowerCase()
-    .replace(/[^\w-]/g, "")
-    .replace(/^[_-]+/, "");
-  const { name = nameDefault, services, "x-environment": environment } = parsed.data;
+  const { name = projectNameDefault(directory), services, "x-environment": environment } = parsed.data;
   const portOf = (mapping: unknown): PublishedPort => {
     const [target, published, hostIp] = String(mapping).split(":").reverse();
     return { host: hostOf(hostIp), published: Number(published), target: Number(target) };
   };
   return {
     project: findComposeVariable("COMPOSE_PROJECT_NAME", directory) ?? name,
-    environment: { ...environment, KVORUM_ACCESS_TOKEN: process.env.KVORUM_ACCESS_TOKEN },
+    environment: {
+      KVORUM_TOPOLOGY: environment.KVORUM_TOPOLOGY.replaceAll("$$", "$"),
+      KVORUM_ACCESS_TOKEN: process.env.KVORUM_ACCESS_TOKEN,
+    },
     ports: new Map(Object.entries(services).map(([service, { ports }]) => [service, ports.map(portOf)])),
   };
 }

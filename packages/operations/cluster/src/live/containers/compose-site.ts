@@ -1,5 +1,6 @@
 // Datacenters in containers, which the engine pauses, kills and starts.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
+import type { FaultAction } from "../../faults/faults.ts";
 import { FREEZE_ATTEMPTS_MAX, NODE_START_TIMEOUT_MS } from "../../limits.ts";
 import type { ClusterRecord, DatacenterRecord, FoundNode, ProcessState, Site } from "../cluster-record.ts";
 import { readClusterStatus } from "../cluster-status.ts";
@@ -13,17 +14,18 @@ import {
   mustFindContainerId,
   reconnect,
 } from "./compose-containers.ts";
+import { CONTAINER_PORTS } from "./compose-file.ts";
 import { runDocker } from "./docker.ts";
 
 /** Empties the volume of a datacenter, in its image. */
 export const EMPTY_DATA = `const fs = require("node:fs"); for (const name of fs.readdirSync("/data")) fs.rmSync("/data/" + name, { recursive: true });`;
 
+const ENGINE_FAULTS: readonly FaultAction["kind"][] = ["pause", "resume", "kill", "restart", "wipe"];
+
 export interface Attachment {
   readonly datacenter: DatacenterId;
   readonly network: string;
 }
-
-import { CONTAINER_PORTS } from "./compose-file.ts";
 
 export class ComposeSite implements Site {
   readonly kind = "containers";
@@ -62,7 +64,25 @@ export class ComposeSite implements Site {
   async whyOutOfReach(): Promise<string | null> {
     return (await canReachEngine(this.project))
       ? null
-      : "this needs a Docker engine, and none is reachable from here; run it on the Docker host";
+      : "this needs a Docker engine, and none is reachable from here; run it on the Docker host: npx kvorum run NAME --cluster compose";
+  }
+
+  /** @throws KvorumError invalid_argument — the fault needs the engine, and this is one of the cluster's containers */
+  requireReach(record: ClusterRecord, action: FaultAction): void {
+    if (this.project.side === "outside" || !("datacenters" in action) || !ENGINE_FAULTS.includes(action.kind)) {
+      return;
+    }
+    const named: readonly string[] = action.datacenters;
+    const region = record.topology.regions.find(
+      ({ datacenters }) => named.length > 1 && datacenters.join() === named.join(),
+    );
+    const commands = (region === undefined ? named : [region.region]).map(
+      (place) => `npx kvorum fault ${action.kind} ${place} --cluster compose`,
+    );
+    throw new KvorumError(
+      "invalid_argument",
+      `this fault needs the Docker engine, which this container cannot reach. Run on the host: ${commands.join(" && ")}`,
+    );
   }
 
   async pause(_record: ClusterRecord, { datacenter }: DatacenterRecord): Promise<void> {

@@ -1,6 +1,7 @@
 // Lists the engine's containers. A datacenter is recognized by the variables that every release of `kvorum compose` has set on it,
 // since engines and implementations of Compose differ in names and in the commands that they list.
 import { z } from "zod";
+import { RESERVED_NAMES } from "./compose-file.ts";
 import { askProgram } from "./docker.ts";
 
 export interface PublishedPort {
@@ -18,12 +19,17 @@ export interface Container {
   readonly directory: string;
   readonly files: readonly string[];
   readonly isDatacenter: boolean;
+  /** A datacenter, or another service of a printed file. */
+  readonly isKvorum: boolean;
   /** Only kvorum's variables. */
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** None while it is stopped. */
   readonly ports: readonly PublishedPort[];
   /** The ports that it takes when it starts. */
   readonly configuredPorts: readonly PublishedPort[];
+  /** The named volumes that it mounts. */
+  readonly volumes: readonly string[];
+  readonly networks: readonly string[];
 }
 
 /** Only a container that Compose created has it. One of `docker run` inherits the project and the service from an image that Compose built. */
@@ -38,6 +44,8 @@ const inspectedSchema = z.object({
     .object({ Labels: z.record(z.string(), z.string()).nullish(), Env: z.array(z.string()).nullish() })
     .nullish(),
   HostConfig: z.object({ PortBindings: z.record(z.string(), bindingsSchema).nullish() }).nullish(),
+  Mounts: z.array(z.object({ Name: z.string().optional() })).nullish(),
+  NetworkSettings: z.object({ Networks: z.record(z.string(), z.unknown()).nullish() }).nullish(),
 });
 
 /** Running or not, the newest first; none if no engine answers. */
@@ -59,19 +67,26 @@ export function hostOf(hostIp: string | undefined): string {
   return hostIp !== undefined && /^[1-9][\d.]+$/.test(hostIp) ? hostIp : "127.0.0.1";
 }
 
-function containerOf({ Name, Config, HostConfig }: z.infer<typeof inspectedSchema>, ports: string): Container {
+function containerOf(inspected: z.infer<typeof inspectedSchema>, ports: string): Container {
+  const { Name, Config, HostConfig, Mounts, NetworkSettings } = inspected;
   const labels = Config?.Labels?.[DIRECTORY_LABEL] === undefined ? {} : Config.Labels;
   const label = (name: string): string => labels[`com.docker.compose.${name}`] ?? "";
   const variables = (Config?.Env ?? []).filter((it) => it.startsWith("KVORUM_"));
   const environment: Container["environment"] = Object.fromEntries(variables.map((it) => it.split(/=(.*)/s)));
   const service = label("oneoff") === "True" ? "" : label("service");
+  const isDatacenter = environment.KVORUM_CLUSTER === "compose" && environment.KVORUM_DATACENTER === service;
+  const isOtherService =
+    environment.KVORUM_CLUSTER === "single"
+      ? label("service") === "single"
+      : environment.KVORUM_COMPOSE_TOPOLOGY !== undefined && RESERVED_NAMES.includes(label("service"));
   return {
     name: Name.replace(/^\//, ""),
     project: label("project"),
     service,
     directory: label("project.working_dir"),
     files: label("project.config_files").split(","),
-    isDatacenter: environment.KVORUM_CLUSTER === "compose" && environment.KVORUM_DATACENTER === service,
+    isDatacenter,
+    isKvorum: isDatacenter || isOtherService,
     environment,
     ports: [...ports.matchAll(PUBLISHED_PORT)].map(([, hostIp, published, target]) => ({
       host: hostOf(hostIp),
@@ -85,5 +100,7 @@ function containerOf({ Name, Config, HostConfig }: z.infer<typeof inspectedSchem
         target: Number.parseInt(target, 10),
       })),
     ),
+    volumes: (Mounts ?? []).flatMap(({ Name }) => Name ?? []),
+    networks: Object.keys(NetworkSettings?.Networks ?? {}),
   };
 }

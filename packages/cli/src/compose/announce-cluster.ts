@@ -1,0 +1,34 @@
+// What the console's container prints, which is all that `docker compose up` shows.
+import { writeFile } from "node:fs/promises";
+import { type ClusterRecord, CONSOLE_URL_FILE, type DatacenterRecord } from "@kvorum/cluster";
+import type { CliContext } from "../frame/cli-context.ts";
+import { awaitRegions, describeReadyCluster, LAG_COMMAND } from "./ready-block.ts";
+
+/** Returns once the block is printed and the container is healthy. */
+export async function announceCluster(
+  { stdout, paint }: CliContext,
+  record: ClusterRecord,
+  { url, signal }: { readonly url: string; readonly signal: AbortSignal },
+): Promise<void> {
+  let reported = "";
+  const serving = await awaitRegions(record, signal, (missing) => {
+    const names = missing.map(({ datacenter }) => datacenter).join(" ");
+    if (names !== reported) {
+      reported = names;
+      stdout.write(`Still waiting for ${names}. For the cause, see: docker compose logs ${names}\n`);
+    }
+  });
+  const lagCommand = process.env.KVORUM_LAG_COMMAND ?? LAG_COMMAND;
+  const ready = { record, serving: serving.map(onHost), consoleUrl: url, lagCommand };
+  stdout.write((await describeReadyCluster(ready, paint)).text);
+  await writeFile(CONSOLE_URL_FILE, url);
+}
+
+/** The nodes have validated the variable. */
+function onHost(node: DatacenterRecord): DatacenterRecord {
+  const entries = process.env.KVORUM_PUBLISHED_PORTS?.split(/[,\s]+/).map((entry) => entry.split(/[=/]/));
+  const [, grpcPort, httpPort] = entries?.find(([datacenter]) => datacenter === node.datacenter) ?? [];
+  return grpcPort === undefined
+    ? node
+    : { ...node, host: "127.0.0.1", grpcPort: Number(grpcPort), httpPort: Number(httpPort) };
+}
