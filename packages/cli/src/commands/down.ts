@@ -111,7 +111,7 @@ async function end(context: CliContext, record: ClusterRecord, keep: boolean): P
 
 function formatNone({ directory }: CliContext, { cluster }: DownOptions): string {
   return cluster === undefined && hasComposeCluster(directory)
-    ? "nothing was stopped: the cluster here belongs to Compose, and kvorum down --cluster compose shows how to stop it\n"
+    ? "nothing was stopped: the cluster here belongs to Compose, and kvorum compose down stops it\n"
     : `no cluster is running ${cluster === undefined ? "here" : `in ${cluster}`}\n`;
 }
 
@@ -155,7 +155,7 @@ function mustBeOurs(record: ClusterRecord): ClusterRecord {
   }
   const how =
     record.site instanceof ComposeSite
-      ? `${record.site.command} down (-v: every volume of that project too)`
+      ? "kvorum compose down"
       : "the tool that started it on its hosts";
   throw new KvorumError("invalid_argument", `the cluster ${record.id} must be stopped with ${how}`);
 }
