@@ -2,7 +2,7 @@
 // code runs in the console's server and in the playground's worker.
 import { KvorumError } from "@kvorum/base";
 import type { Cluster, ClusterStatus, FaultEffect } from "@kvorum/cluster";
-import { runScenario } from "@kvorum/scenario";
+import { loadScenario, runScenario } from "@kvorum/scenario";
 import type { TemporaryDatabases } from "@kvorum/scenario/isolation";
 import type { Scene } from "../protocol/scene.ts";
 import type { ActionOutcome, Event, Update } from "../protocol/update.ts";
@@ -16,7 +16,7 @@ import { LOST_SHOWN_MAX, POLL_MS_LIVE, POLL_MS_SIM, SAMPLE_MS, TRACE_MS_MAX } fr
 import { LiveFlows } from "./live-flows.ts";
 import { RegionLags } from "./region-lags.ts";
 import { responsesWithin } from "./responses-within.ts";
-import { type RunScenario, ScenarioManager } from "./scenario-manager.ts";
+import { ScenarioManager, type ScenarioRunner } from "./scenario-manager.ts";
 import { sceneOf } from "./scene-of.ts";
 import { StartingNodes } from "./starting-nodes.ts";
 import { WatchedKey } from "./watched-key.ts";
@@ -59,7 +59,7 @@ export interface ClusterControllerOptions {
   /** Owned by the caller. */
   readonly cluster: Cluster;
   /** Keeps the clients and scenarios out of a live cluster's data. The caller owns the databases. */
-  readonly isolation?: { readonly databases: TemporaryDatabases; readonly runScenario: RunScenario } | undefined;
+  readonly isolation?: { readonly databases: TemporaryDatabases; readonly scenarios: ScenarioRunner } | undefined;
   /** Called in event order. Times are in ms since the controller was created, on the cluster's clock. */
   readonly onUpdates: (updates: readonly Update[]) => void;
 }
@@ -106,7 +106,10 @@ export class ClusterController {
     this.#lags = new RegionLags(cluster);
     this.#watched = new WatchedKey(cluster, this.#clients);
     this.scenarios = new ScenarioManager(
-      isolation?.runScenario ?? ((options) => runScenario({ ...options, cluster })),
+      isolation?.scenarios ?? {
+        load: (text) => ({ scenario: loadScenario(text, "scenario"), notes: [] }),
+        run: (options) => runScenario({ ...options, cluster }),
+      },
       this.#latencies,
     );
     this.#liveFlows = cluster.mode === "live" ? new LiveFlows(cluster.topology) : null;

@@ -2,16 +2,25 @@
 
 import { KvorumError } from "@kvorum/base";
 import { importSampling } from "@kvorum/sampling";
-import { loadScenario, type Progress, type Report } from "@kvorum/scenario";
+import type { Progress, Report, Scenario } from "@kvorum/scenario";
 import type { ExistingClusterRun } from "@kvorum/scenario/isolation";
 import type { SceneRun } from "../protocol/scene.ts";
 import type { ActionOutcome } from "../protocol/update.ts";
 import type { Latencies } from "./latencies.ts";
 
-export type RunScenario = (options: ExistingClusterRun) => Promise<Report>;
+export interface PageScenario {
+  readonly scenario: Scenario;
+  /** How a built-in scenario was mapped to the cluster's regions. */
+  readonly notes: readonly string[];
+}
+
+export interface ScenarioRunner {
+  readonly load: (text: string) => Promise<PageScenario> | PageScenario;
+  readonly run: (options: ExistingClusterRun) => Promise<Report>;
+}
 
 export class ScenarioManager {
-  readonly #runScenario: RunScenario;
+  readonly #runner: ScenarioRunner;
   readonly #latencies: Latencies;
   /** The current or last run; null if there was none. */
   run: SceneRun | null = null;
@@ -21,8 +30,8 @@ export class ScenarioManager {
   /** Points of the run's series already published, by region. */
   readonly #pointsSent = new Map<string, number>();
 
-  constructor(runScenario: RunScenario, latencies: Latencies) {
-    this.#runScenario = runScenario;
+  constructor(runner: ScenarioRunner, latencies: Latencies) {
+    this.#runner = runner;
     this.#latencies = latencies;
   }
 
@@ -34,29 +43,36 @@ export class ScenarioManager {
     if (this.#running !== null) {
       throw new KvorumError("expectation_failed", "a scenario is running: stop it first");
     }
-    const scenario = loadScenario(text, "scenario");
     const running = new AbortController();
     this.#running = running;
-    this.begin(scenario.title ?? scenario.name);
     try {
-      this.#lastReport = this.#runScenario({
+      return await this.#run(await this.#runner.load(text), running.signal);
+    } finally {
+      this.#running = null;
+    }
+  }
+
+  async #run({ scenario, notes }: PageScenario, signal: AbortSignal): Promise<ActionOutcome> {
+    const onWarning = (warning: string): void => {
+      this.run &&= { ...this.run, warnings: [...(this.run.warnings ?? []), warning] };
+    };
+    this.begin(scenario.title ?? scenario.name);
+    notes.forEach(onWarning);
+    try {
+      this.#lastReport = this.#runner.run({
         importSampling,
         scenario,
         command: `npx kvorum run ${scenario.name}`,
         version: "",
-        signal: running.signal,
+        signal,
         onProgress: (progress) => this.progress(progress),
-        onWarning: (warning) => {
-          this.run &&= { ...this.run, warnings: [...(this.run.warnings ?? []), warning] };
-        },
+        onWarning,
       });
       this.end(await this.#lastReport);
       return { kind: "done" };
     } catch (error) {
       this.fail(error);
       throw error;
-    } finally {
-      this.#running = null;
     }
   }
 

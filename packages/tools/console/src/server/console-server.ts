@@ -14,6 +14,7 @@ import type { UserAction } from "../protocol/user-action.ts";
 import { userActionSchema } from "../protocol/user-action-schema.ts";
 import { addDataRoutes, addProfileRoutes, addRaceRoutes, type RaceSource } from "./api-routes.ts";
 import { COMMAND_BYTES_MAX, TOKEN_BYTES, TYPED_CHARACTERS_MAX } from "./limits.ts";
+import { loadForCluster } from "./live-scenario.ts";
 import { listenOnLoopback } from "./loopback-server.ts";
 import { OnDemandTask } from "./on-demand-task.ts";
 import { addPage, createGuardedApp, type PageOptions } from "./page-app.ts";
@@ -54,7 +55,10 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
       ? {
           // No warning if they cannot be dropped: `kvorum up` removes its cluster before it stops the console.
           databases: new TemporaryDatabases(cluster, "console", () => {}),
-          runScenario: (run: ExistingClusterRun) => runOnExistingCluster(cluster, run),
+          scenarios: {
+            load: (text: string) => loadForCluster(cluster, text),
+            run: (run: ExistingClusterRun) => runOnExistingCluster(cluster, run),
+          },
         }
       : undefined;
   const controller = new ClusterController({

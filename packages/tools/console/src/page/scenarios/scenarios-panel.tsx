@@ -92,8 +92,8 @@ function About({ scenario, world, onEdit }: AboutProps) {
     <div class="scenarios-about">
       {missing.length === 0 || world?.mode === "sim" ? null : (
         <p class="scenarios-elsewhere">
-          It is written for a separate cluster, with <code>{missing.join(", ").replace(/:$/, "")}</code>. On this one,
-          some expectations will fail. <code>npx kvorum run {scenario.name}</code> starts the right one.
+          It is written for <code>{missing.join(", ").replace(/:$/, "")}</code>. Here it uses this cluster's regions, or
+          says why it cannot run. <code>npx kvorum run {scenario.name}</code> runs it as written.
         </p>
       )}
       <p>{withCode(scenario.description)}</p>
