@@ -36,3 +36,10 @@ test("headlineOf: datacenters that are starting are no outage, unless another on
   const failed = datacenters.map((one, i) => (i === 0 ? ({ ...one, state: "gone" } as const) : one));
   expect(headlineOf({ ...starting, datacenters: failed })).toMatch(/^Writes are unavailable/);
 });
+
+test("headlineOf: a voter that does not answer may be the leader, so no outage is claimed", () => {
+  const datacenters = SCENE.datacenters.map((one) => ({ ...one, part: "voter", state: "silent" }) as const);
+  const scene: Scene = { ...SCENE, leader: null, datacenters };
+  expect(headlineOf(scene)).toBe("No leader is known: a voter in Virginia does not answer.");
+  expect(behindOf(scene, "us-east4").description).toBe("leader unknown");
+});

@@ -51,7 +51,7 @@ export function behindOf(scene: Scene, region: string): Behind {
   }
   if (region === scene.primaryRegion) {
     return scene.leader === null
-      ? { description: "no leader", isMuch: true }
+      ? { description: hasSilentVoter(scene) ? "leader unknown" : "no leader", isMuch: true }
       : { description: "takes the writes", isMuch: false };
   }
   if (found === undefined || found.ageMs === null) {
@@ -68,6 +68,9 @@ export function headlineOf(scene: Scene | null): string {
     return "The cluster is starting…";
   }
   const primary = placeOf(scene.primaryRegion);
+  if (scene.leader === null && hasSilentVoter(scene)) {
+    return `No leader is known: a voter in ${primary} does not answer.`;
+  }
   if (scene.leader === null) {
     return `Writes are unavailable: ${primary} has no leader.`;
   }
@@ -82,4 +85,9 @@ export function headlineOf(scene: Scene | null): string {
     ...(lost.length === 0 ? [] : [`${formatList(lost)} ${lost.length === 1 ? "falls" : "fall"} behind.`]),
   ];
   return sentences.join(" ");
+}
+
+/** On a busy machine such a voter may be a leader that still serves its clients. */
+function hasSilentVoter({ datacenters }: Scene): boolean {
+  return datacenters.some(({ part, state }) => part === "voter" && state === "silent");
 }
