@@ -166,7 +166,7 @@ test("compose up: an edited file is started as it is, and never replaced", {
     exitCode: 2,
     output: expect.stringContaining(`mv ${FILE} `),
   });
-  expect(await project.mustRun("kvorum compose up")).toContain(`127.0.0.1:${7410 + PORT_OFFSET}`);
+  expect(await project.mustRun("kvorum compose up")).toContain(`http://127.0.0.1:${7409 + PORT_OFFSET}/#`);
   expect(readFileSync(join(project.directory, FILE), "utf8")).toBe(edited);
 });
 

@@ -47,8 +47,10 @@ export async function awaitRegions(
   onLate: (missing: readonly DatacenterRecord[], waitedMs: number) => void | Promise<void>,
 ): Promise<readonly DatacenterRecord[]> {
   const startedAtMs = performance.now();
+  let answers: readonly boolean[] = [];
   for (;;) {
-    const answers = await Promise.all(datacenters.map(isServing));
+    // One answer is enough: on a busy machine, all may never answer in time at once.
+    answers = await Promise.all(datacenters.map((node, i) => answers[i] || isServing(node)));
     const serving = datacenters.filter((_, i) => answers[i]);
     const missing = datacenters.filter(({ region }) => !serving.some((it) => it.region === region));
     const waitedMs = performance.now() - startedAtMs;
@@ -82,7 +84,7 @@ export async function describeReadyCluster(ready: ReadyCluster, paint: Paint): P
     ),
     ...(down.length === 0
       ? []
-      : [paint.warning(`Not serving: ${down.join(", ")}. Their containers' logs have the cause.`)]),
+      : [paint.warning(`Not serving yet: ${down.join(", ")}. If that lasts, see docker compose logs.`)]),
     "",
     formatTable(COLUMNS, rows, paint),
     `data         ${dataText(data)}`,
