@@ -116,7 +116,14 @@ services:
     profiles: [deploy]
     command: [console, --cluster, compose, --port, "7409"]
     # So that it stops first, and can still drop its temporary database.
-    depends_on: [us-east4-a, us-east4-b, us-east4-c, europe-west3-a, europe-west3-b, asia-southeast1-a, asia-southeast1-b]
+    depends_on:
+      - us-east4-a
+      - us-east4-b
+      - us-east4-c
+      - europe-west3-a
+      - europe-west3-b
+      - asia-southeast1-a
+      - asia-southeast1-b
     healthcheck: { test: [CMD, test, -s, /tmp/console-url], retries: 24 }
     environment:
       KVORUM_CLUSTER_SIDE: inside
@@ -200,4 +207,4 @@ volumes:
   asia-southeast1-a:
   asia-southeast1-b:
   single:
-# Checksum, by which `kvorum compose up` knows that it may replace this file: 735c0f92
+# Checksum, by which `kvorum compose up` knows that it may replace this file: ac0cba11

@@ -153,9 +153,6 @@ function mustBeOurs(record: ClusterRecord): ClusterRecord {
   if (record.site.kind === "processes") {
     return record;
   }
-  const how =
-    record.site instanceof ComposeSite
-      ? "kvorum compose down"
-      : "the tool that started it on its hosts";
+  const how = record.site instanceof ComposeSite ? "kvorum compose down" : "the tool that started it on its hosts";
   throw new KvorumError("invalid_argument", `the cluster ${record.id} must be stopped with ${how}`);
 }

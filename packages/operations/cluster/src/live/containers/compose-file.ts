@@ -178,6 +178,7 @@ function datacenterServices(topology: Topology, { wan, isOwn, volumeSuffix, port
 
 function consoleService(topology: Topology, { wan, isOwn, portOffset }: ServiceSettings): string {
   const port = CONSOLE_PORT + portOffset;
+  const dependencies = datacentersOf(topology).map((datacenter) => `      - ${datacenter}`);
   // A clone needs nothing installed for its command.
   const lagCommand = isOwn ? "\n      KVORUM_LAG_COMMAND: docker compose run --rm scenario replication-lag" : "";
   return `  # Prints the addresses once every region serves, and serves the console. It has no access to the Docker engine.
@@ -186,7 +187,8 @@ function consoleService(topology: Topology, { wan, isOwn, portOffset }: ServiceS
     <<: *datacenter${isOwn ? "\n    profiles: [deploy]" : ""}
     command: [console, --cluster, compose, --port, "${port}"]
     # So that it stops first, and can still drop its temporary database.
-    depends_on: [${datacentersOf(topology).join(", ")}]
+    depends_on:
+${dependencies.join("\n")}
     healthcheck: { test: [CMD, test, -s, ${CONSOLE_URL_FILE}], retries: 24 }
     environment:
       KVORUM_CLUSTER_SIDE: inside
