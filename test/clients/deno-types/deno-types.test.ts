@@ -6,9 +6,11 @@ import { checkTypes } from "./check-types.ts";
 
 const ASSIGNMENTS = `
 import { type KvEntryMaybe, type KvMutation, KvU64, openKv } from "@kvorum/sdk";
+import type { Kv as NpmKv } from "@deno/kv";
 import { main } from "./deno-program.ts";
 
 export const kv: Deno.Kv = await openKv("127.0.0.1:7001");
+export const npmKv: NpmKv = await openKv("127.0.0.1:7001");
 export const entry: Deno.KvEntryMaybe<string> = await (await openKv("127.0.0.1:7001")).get<string>(["a"]);
 export const u64: Deno.KvU64 = new KvU64(1n);
 export const toOurs = (mutation: Deno.KvMutation): KvMutation => mutation;
@@ -28,7 +30,7 @@ export const ours: number = await openKv("127.0.0.1:7001");
 export const theirs: number = {} as Deno.Kv;
 `;
 
-test("types: a Kv is a Deno.Kv, a program for Deno.Kv compiles with either, and the manual's snippets do", async () => {
+test("types: a Kv is a Deno.Kv and a Kv of @deno/kv, a program for Deno.Kv compiles with either, and the manual's snippets do", async () => {
   const program = await readFile(new URL("program.ts.txt", import.meta.url), "utf8");
   const guide = await readFile(new URL("../../../docs/guides/use-the-sdk.md", import.meta.url), "utf8");
   const reference = await readFile(new URL("../../../docs/reference/sdk.md", import.meta.url), "utf8");

@@ -81,8 +81,14 @@ async function withOpenClient<T>(
     if (context.shared === null && needsLeaderNow(options)) {
       await warmUp(kv, timeout / 2);
     }
-    const leftMs = Math.floor(timeout - (performance.now() - startedAtMs));
-    return await work(kv, { timeoutMs: Math.max(1, leftMs) }, submitter);
+    const leftMs = Math.max(1, Math.floor(timeout - (performance.now() - startedAtMs)));
+    return await work(kv, { timeoutMs: leftMs }, submitter).catch((error: unknown) => {
+      // The SDK knows only what was left of the user's timeout.
+      if (error instanceof KvorumError) {
+        error.message = error.message.replace(`within ${leftMs} ms`, `within ${timeout} ms`);
+      }
+      throw error;
+    });
   } finally {
     release(kv.bookmark);
     kv.close();

@@ -28,7 +28,7 @@ import { KvListIterator } from "./kv-list-iterator.ts";
 export interface KvBackend
   extends Pick<
     SdkKv,
-    "atomic" | "get" | "getMany" | "set" | "delete" | "list" | "enqueue" | "listenQueue" | "closeGracefully"
+    "atomic" | "get" | "getMany" | "set" | "delete" | "list" | "enqueue" | "listenQueue" | "closeAfterCalls"
   > {
   watch(
     keys: readonly KvKey[],
@@ -120,7 +120,7 @@ export class Kv {
   [Symbol.dispose](): void {
     this.#isClosed = true;
     // In Deno, a write that was not awaited before close() is still applied.
-    this.#backend.closeGracefully();
+    this.#backend.closeAfterCalls();
   }
 }
 

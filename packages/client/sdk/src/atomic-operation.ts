@@ -24,12 +24,17 @@ import {
   gatherSum,
 } from "./write-parts.ts";
 
-export type GatheredWrite = Required<Pick<AtomicWrite, "checks" | "mutations" | "enqueues">>;
+export interface PendingWrite {
+  readonly write: Required<Pick<AtomicWrite, "checks" | "mutations" | "enqueues">>;
+  /** The time by this client's clock from which the write's durations were counted. */
+  readonly fromMs: number;
+  /** If its values have Blobs, it may be sent only once their contents are copied in. */
+  readonly blobsRead?: Promise<void> | undefined;
+}
 
 export type CommitWrite = (
-  write: GatheredWrite,
+  write: PendingWrite,
   options: KvWriteOptions | undefined,
-  nowMs: number,
 ) => Promise<KvCommitResult | KvCommitError>;
 
 /**
@@ -115,7 +120,7 @@ export class AtomicOperation {
    * Applies the operation exactly once, at one versionstamp. If a check fails, nothing is applied.
    * @throws TypeError — invalid key or check, Deno's limits exceeded, or a sum, min or max on a non-numeric value
    * @throws KvorumError deadline_exceeded, unreachable, resource_exhausted — definitely not applied
-   * @throws KvorumError outcome_unknown — sent, but no response arrived before the deadline
+   * @throws KvorumError outcome_unknown — sent, but no response arrived before the deadline or before the signal was aborted
    */
   async commit(options?: KvWriteOptions): Promise<KvCommitResult | KvCommitError> {
     const nowMs = this.#nowMs();
@@ -124,10 +129,16 @@ export class AtomicOperation {
       mutations: this.#mutations.map((encode) => encode(nowMs)),
       enqueues: this.#enqueues.map((encode) => encode(nowMs)),
     };
+    const blobsRead = this.#blobs.length === 0 ? undefined : this.#readBlobs();
+    // The commit may be refused before it awaits them.
+    blobsRead?.catch(() => undefined);
+    return await this.#commit({ write, fromMs: nowMs, blobsRead }, options);
+  }
+
+  async #readBlobs(): Promise<void> {
     for (const { blob, target } of this.#blobs) {
       target.set(new Uint8Array(await blob.slice(0, target.length).arrayBuffer()));
     }
-    return await this.#commit(write, options, nowMs);
   }
 
   /** Catches `await kv.atomic()…` without commit(), which would silently do nothing. @throws TypeError — always */

@@ -1,6 +1,6 @@
 // Converts stored records to the entries that the Kv API returns.
 
-import { decodeKey, decodeValue, versionstampToHex } from "@kvorum/keyspace";
+import { decodeKey, decodeValue, type Key, versionstampToHex } from "@kvorum/keyspace";
 import type { Provenance, KvEntry as StoredEntry } from "@kvorum/kv";
 import type { KvEntry, KvEntryMaybe, KvKey, KvProvenance } from "./kv-types.ts";
 import { UndecodableValue } from "./values/undecodable-value.ts";
@@ -22,7 +22,8 @@ export function entryFromStored<T>(stored: StoredEntry, provenance: KvProvenance
 /** The entry for a requested key. Value and versionstamp are null if it does not exist. */
 export function entryOfKey<T>(key: KvKey, stored: StoredEntry | undefined, provenance: KvProvenance): KvEntryMaybe<T> {
   // As in Deno, a found entry has plain Uint8Arrays in its key, whatever views the caller passed.
-  const copy = stored !== undefined && key.some(ArrayBuffer.isView) ? decodeKey(stored.key) : [...key];
+  // A key that could be read has no symbol.
+  const copy = stored !== undefined && key.some(ArrayBuffer.isView) ? decodeKey(stored.key) : ([...key] as Key);
   return stored === undefined
     ? { key: copy, value: null, versionstamp: null, provenance }
     : entryOf<T>(copy, stored, provenance);
@@ -33,7 +34,7 @@ export function provenanceFrom(provenance: Provenance): KvProvenance {
   return { region, datacenter, versionstamp: versionstampToHex(provenance.versionstamp), ageMs, strong };
 }
 
-function entryOf<T>(key: KvKey, stored: StoredEntry, provenance: KvProvenance): KvEntry<T> {
+function entryOf<T>(key: Key, stored: StoredEntry, provenance: KvProvenance): KvEntry<T> {
   const value = decodeValue(stored.value, v8Serializer) as T;
   return { key, value, versionstamp: versionstampToHex(stored.versionstamp), provenance };
 }

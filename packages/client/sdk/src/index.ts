@@ -4,9 +4,11 @@ export { STALENESS_MS_MAX } from "@kvorum/kv";
 export { AtomicOperation } from "./atomic-operation.ts";
 export { BadResource, DataCloneError } from "./deno-errors.ts";
 export { COMMIT_VERSIONSTAMP } from "./encode-kv-key.ts";
-export { Kv, type KvParts, type KvSessionOptions } from "./kv.ts";
+export { Kv, type KvSessionOptions } from "./kv.ts";
+export type { KvParts } from "./kv-session.ts";
 export type {
   AtomicCheck,
+  KvCloseOptions,
   KvCommitError,
   KvCommitResult,
   KvConsistencyLevel,
@@ -16,6 +18,7 @@ export type {
   KvEntryMaybe,
   KvKey,
   KvKeyPart,
+  KvListenOptions,
   KvListOptions,
   KvListSelector,
   KvMutation,

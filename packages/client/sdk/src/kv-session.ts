@@ -4,38 +4,53 @@ import { createWallMs, KvorumError } from "@kvorum/base";
 import { versionstampToHex } from "@kvorum/keyspace";
 import {
   type Consistency,
+  failedOutcome,
   hasTimes,
   type Operation,
   type Outcome,
   type ReadRange,
   validateOperation,
 } from "@kvorum/kv";
-import type { GatheredWrite } from "./atomic-operation.ts";
+import type { PendingWrite } from "./atomic-operation.ts";
 import { BadResource, checkingArguments, errorFromOutcome } from "./deno-errors.ts";
+import { HandleLifecycle } from "./handle-lifecycle.ts";
 import type { KvCommitError, KvCommitResult, KvConsistencyLevel, KvReadOptions, KvWriteOptions } from "./kv-types.ts";
+import { LazySubmitter } from "./lazy-submitter.ts";
 import { captureCallSite } from "./observers/call-site.ts";
 import type { KvCall, KvMethod, KvObserver } from "./observers/observer.ts";
 import { type KvAudit, SessionAudit } from "./observers/session-audit.ts";
 import { TRACING } from "./observers/tracing.ts";
-import { assertConsistency, assertDatabase, assertTimeout, consistencyFrom } from "./options.ts";
+import { onAbort } from "./on-abort.ts";
+import { assertConsistency, assertDatabase, assertTimeout, consistencyFrom, signalFrom } from "./options.ts";
+import { changesData, nameOfOperation } from "./remote/pending-operation.ts";
 import { pause } from "./remote/polling.ts";
 import { SessionBookmarks } from "./session-bookmarks.ts";
 import type { Submitter } from "./submitter.ts";
 
-export interface KvSessionParts {
+export interface KvParts {
   readonly submitter: Submitter;
-  /** The database name. Default: "", the default database. */
+  /** The database name. Default: the one that a lazy client learns when it opens, else "", the default database. */
   readonly database?: string | undefined;
-  /** The default consistency level of reads. */
-  readonly consistency: KvConsistencyLevel;
+  /** The default consistency level of reads. Default: the one that a lazy client learns when it opens, else strong. */
+  readonly consistency?: KvConsistencyLevel | undefined;
   /** The default timeout of calls. */
   readonly timeoutMs: number;
   /** The bookmark to resume from. Default: none. */
-  readonly bookmark?: string | undefined;
+  readonly bookmark?: string | null | undefined;
   /** Default: its reads are not audited. */
   readonly audit?: KvAudit | undefined;
   /** Sees every round trip and queue message, also those of sessions derived from this one. */
   readonly observer?: KvObserver | undefined;
+  /** Called on close to release the submitter's owner. Default: closes the submitter. */
+  readonly onClose?: (() => void) | undefined;
+  /** The handle from which this one is derived. Closing the first handle of such a chain closes all of them. */
+  readonly origin?: HandleLifecycle | undefined;
+}
+
+/** The options of one call, validated. */
+interface CallLimits {
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal | undefined;
 }
 
 export type ReadOutcome = Extract<Outcome, { kind: "read" }>;
@@ -44,65 +59,71 @@ const noFrames = (): readonly string[] => [];
 
 export class KvSession {
   readonly submitter: Submitter;
-  readonly database: string;
-  readonly consistency: KvConsistencyLevel;
   readonly timeoutMs: number;
   readonly bookmarks: SessionBookmarks;
-  readonly auditing: KvAudit | undefined;
+  readonly lifecycle: HandleLifecycle;
   readonly observer: KvObserver | undefined;
+  readonly #parts: KvParts;
+  readonly #lazy: LazySubmitter | undefined;
   readonly #observers: readonly KvObserver[];
   readonly #needsFrames: boolean;
-  readonly #closing = new AbortController();
-  /** Operations without an abort signal, which closing the session does not cancel. */
-  #inFlight = 0;
-  readonly #idleCallbacks: (() => void)[] = [];
-  readonly #onSettled = (): void => {
-    this.#inFlight--;
-    while (this.#inFlight === 0 && this.#idleCallbacks.length > 0) {
-      this.#idleCallbacks.pop()?.();
-    }
-  };
 
   /** @throws TypeError — invalid consistency level, bookmark or database name */
-  constructor(parts: KvSessionParts) {
-    assertConsistency(parts.consistency);
+  constructor(parts: KvParts) {
+    const { submitter } = parts;
+    if (parts.consistency !== undefined) {
+      assertConsistency(parts.consistency);
+    }
     assertDatabase(parts.database);
-    this.submitter = parts.submitter;
-    this.database = parts.database ?? "";
-    this.consistency = parts.consistency;
+    this.#parts = parts;
+    this.submitter = submitter;
+    this.#lazy = submitter instanceof LazySubmitter ? submitter : undefined;
     this.timeoutMs = parts.timeoutMs;
-    this.bookmarks = new SessionBookmarks(parts.bookmark);
-    this.auditing = parts.audit;
-    const seen = parts.bookmark === undefined ? null : this.bookmarks.latest;
-    const audit = parts.audit && new SessionAudit({ submitter: parts.submitter, ...parts.audit, seen });
+    // A missing cookie or header gives null or "".
+    const bookmark = parts.bookmark === null || parts.bookmark === "" ? undefined : parts.bookmark;
+    this.bookmarks = new SessionBookmarks(bookmark);
+    this.lifecycle = new HandleLifecycle(parts.onClose ?? (() => submitter.close()), parts.origin);
+    const seen = bookmark === undefined ? null : this.bookmarks.latest;
+    const audit = parts.audit && new SessionAudit({ submitter, ...parts.audit, seen });
     this.observer = parts.observer;
     this.#observers = [parts.observer, audit, TRACING].filter((observer) => observer !== undefined);
     this.#needsFrames = this.#observers.some(({ needsFrames }) => needsFrames);
   }
 
-  /** Aborted when the session closes, which cancels pending waits. */
-  get closing(): AbortSignal {
-    return this.#closing.signal;
+  get database(): string {
+    return this.#parts.database ?? this.#lazy?.opened?.database ?? "";
   }
 
-  close(): void {
-    this.#closing.abort();
+  get consistency(): KvConsistencyLevel {
+    return this.#parts.consistency ?? this.#lazy?.opened?.consistency ?? "strong";
   }
 
-  /** Calls back once nothing is in flight: synchronously, if nothing is now. */
-  whenIdle(callback: () => void): void {
-    if (this.#inFlight === 0) {
-      callback();
-    } else {
-      this.#idleCallbacks.push(callback);
-    }
+  /** The parts of another handle over the same client, whose close leaves this one open. @throws BadResource — closed */
+  derive(changes: Pick<KvParts, "database" | "consistency" | "bookmark">): KvParts {
+    this.assertOpen();
+    return { ...this.#parts, bookmark: undefined, ...changes, onClose: () => undefined, origin: this.lifecycle };
   }
 
   /** @throws BadResource — closed */
   assertOpen(): void {
-    if (this.closing.aborted) {
+    if (!this.lifecycle.acceptsCalls) {
       throw new BadResource();
     }
+  }
+
+  /**
+   * For watches and listeners, which wait for a cluster that is down. Undefined if the client is open. Otherwise it resolves when the
+   * client is open or the signal is aborted.
+   */
+  untilOpen(signal: AbortSignal): Promise<unknown> | undefined {
+    if (this.#lazy === undefined || this.#lazy.opened !== undefined) {
+      return undefined;
+    }
+    return this.#lazy.whenOpen(Number.POSITIVE_INFINITY, signal).catch((error: unknown) => {
+      if (!signal.aborted) {
+        throw error;
+      }
+    });
   }
 
   /** Resolves after `durationMs` of the submitter's time, or as soon as the signal is aborted. */
@@ -120,31 +141,88 @@ export class KvSession {
   }
 
   read(call: KvCall, ranges: readonly ReadRange[], options: KvReadOptions | undefined): Promise<ReadOutcome> {
-    const level = options?.consistency ?? this.consistency;
-    const timeoutMs = this.timeoutOf(options);
-    if (level === "session") {
-      return this.sessionConsistency(call, timeoutMs).then((consistency) =>
-        this.#readAt(call, ranges, consistency, timeoutMs),
-      );
-    }
-    return this.#readAt(call, ranges, this.#consistencyOf(level), timeoutMs);
+    return this.#call(options, (limits) => {
+      const level = options?.consistency ?? this.consistency;
+      if (level === "session") {
+        return this.sessionConsistency(call, limits).then((consistency) =>
+          this.#readAt(call, ranges, consistency, limits),
+        );
+      }
+      return this.#readAt(call, ranges, this.#consistencyOf(level), limits);
+    });
   }
 
   /** The consistency that a read needs to observe everything the session has seen. */
-  async sessionConsistency(call: KvCall, timeoutMs: number): Promise<Consistency> {
+  async sessionConsistency(call: KvCall, limits: CallLimits): Promise<Consistency> {
     if (this.bookmarks.unconfirmed.length > 0) {
-      await this.#confirmBookmarks(call, timeoutMs);
+      await this.#confirmBookmarks(call, limits);
     }
     return { level: "session", bookmark: this.bookmarks.latest };
   }
 
-  /** @param fromMs the time by this client's clock from which the write's durations were counted */
-  async commit(
+  commit(call: KvCall, pending: PendingWrite, options?: KvWriteOptions): Promise<KvCommitResult | KvCommitError> {
+    const { blobsRead } = pending;
+    return this.#call(
+      options,
+      (limits) =>
+        blobsRead?.then(() => this.#commitWithin(call, pending, limits)) ?? this.#commitWithin(call, pending, limits),
+    );
+  }
+
+  /** A call of one operation, which `create` builds from the timeout. */
+  request(call: KvCall, create: (timeoutMs: number) => Operation, options?: KvWriteOptions): Promise<Outcome> {
+    return this.#call(options, ({ timeoutMs, signal }) => this.#submitCancellable(call, create(timeoutMs), signal));
+  }
+
+  /** @throws BadResource — closed. @throws TypeError — outside the limits of the data model */
+  submit(call: KvCall, operation: Operation, signal?: AbortSignal): Promise<Outcome> {
+    if (this.lifecycle.isClosed) {
+      throw new BadResource();
+    }
+    checkingArguments(() => validateOperation(operation));
+    call.hasReconnected = false;
+    return this.#sendThrough(0, operation, call, signal);
+  }
+
+  /** Accepts a call of the application: a graceful close waits for all its steps, and a lazy client opens first. */
+  #call<T>(options: KvWriteOptions | undefined, run: (limits: CallLimits) => Promise<T>): Promise<T> {
+    const limits = { timeoutMs: options?.timeoutMs ?? this.timeoutMs, signal: signalFrom(options) };
+    assertTimeout(limits.timeoutMs);
+    this.assertOpen();
+    const lazy = this.#lazy;
+    return this.lifecycle.trackCall(
+      lazy === undefined || lazy.opened !== undefined
+        ? run(limits)
+        : lazy.whenOpen(limits.timeoutMs, limits.signal).then(() => run(limits)),
+    );
+  }
+
+  #submitCancellable(call: KvCall, operation: Operation, signal: AbortSignal | undefined): Promise<Outcome> {
+    if (signal === undefined) {
+      return this.submit(call, operation);
+    }
+    if (signal.aborted) {
+      throw signal.reason;
+    }
+    const cancelling = new AbortController();
+    const sent = this.submit(call, operation, cancelling.signal);
+    const unsubscribe = onAbort(signal, () => cancelling.abort());
+    return sent.finally(unsubscribe).then((outcome) => {
+      if (!signal.aborted || outcome.kind !== "failed" || outcome.code !== "closed") {
+        return outcome;
+      }
+      if (changesData(operation) && !call.isNotApplied) {
+        return failedOutcome("outcome_unknown", `${nameOfOperation(operation)} was cancelled after it was sent`);
+      }
+      throw signal.reason;
+    });
+  }
+
+  async #commitWithin(
     call: KvCall,
-    { write, fromMs }: { readonly write: GatheredWrite; readonly fromMs: number },
-    options?: KvWriteOptions,
+    { write, fromMs }: PendingWrite,
+    { timeoutMs, signal }: CallLimits,
   ): Promise<KvCommitResult | KvCommitError> {
-    const timeoutMs = this.timeoutOf(options);
     const { database } = this;
     const { checks, mutations, enqueues } = write;
     const commit = {
@@ -152,9 +230,10 @@ export class KvSession {
       write: { commitId: null, checks, mutations, enqueues, database },
       timeoutMs,
     } as const;
-    const outcome = await this.submit(
+    const outcome = await this.#submitCancellable(
       call,
       hasTimes(write) ? { ...commit, timesFromMs: createWallMs(fromMs) } : commit,
+      signal,
     );
     if (outcome.kind === "check_failed") {
       return { ok: false };
@@ -165,25 +244,6 @@ export class KvSession {
     const { versionstamp, datacentersDurable } = outcome;
     this.bookmarks.saw(versionstamp);
     return { ok: true, versionstamp: versionstampToHex(versionstamp), datacentersDurable };
-  }
-
-  /** @throws BadResource — closed. @throws TypeError — outside the limits of the data model */
-  submit(call: KvCall, operation: Operation, signal?: AbortSignal): Promise<Outcome> {
-    this.assertOpen();
-    checkingArguments(() => validateOperation(operation));
-    call.hasReconnected = false;
-    const outcome = this.#sendThrough(0, operation, call, signal);
-    if (signal === undefined) {
-      this.#inFlight++;
-      outcome.then(this.#onSettled, this.#onSettled);
-    }
-    return outcome;
-  }
-
-  timeoutOf(options: KvWriteOptions | undefined): number {
-    const timeoutMs = options?.timeoutMs ?? this.timeoutMs;
-    assertTimeout(timeoutMs);
-    return timeoutMs;
   }
 
   #sendThrough(position: number, operation: Operation, call: KvCall, signal?: AbortSignal): Promise<Outcome> {
@@ -201,10 +261,10 @@ export class KvSession {
     call: KvCall,
     ranges: readonly ReadRange[],
     consistency: Consistency,
-    timeoutMs: number,
+    { timeoutMs, signal }: CallLimits,
   ): Promise<ReadOutcome> {
     const read = { kind: "read", ranges, consistency, timeoutMs, database: this.database } as const;
-    const outcome = await this.submit(call, read);
+    const outcome = await this.#submitCancellable(call, read, signal);
     if (outcome.kind !== "read") {
       throw errorFromOutcome(outcome);
     }
@@ -217,9 +277,9 @@ export class KvSession {
   }
 
   /** Sends an empty read to check that the session's bookmarks survived a forced failover. Needed once per failover. */
-  async #confirmBookmarks(call: KvCall, timeoutMs: number): Promise<void> {
+  async #confirmBookmarks(call: KvCall, limits: CallLimits): Promise<void> {
     for (const bookmark of this.bookmarks.unconfirmed) {
-      await this.#readAt(call, [], { level: "session", bookmark }, timeoutMs);
+      await this.#readAt(call, [], { level: "session", bookmark }, limits);
     }
     if (this.bookmarks.unconfirmed.length > 0) {
       const text = `the current leader does not know epoch ${this.bookmarks.latest.epoch}, which this session has seen`;

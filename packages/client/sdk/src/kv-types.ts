@@ -1,6 +1,6 @@
 // The types of the Deno.Kv API under Deno's names, so that a program written for Deno.Kv compiles unchanged. kvorum
 // adds two consistency levels, `provenance` on read results, `datacentersDurable` on commits, bounds on sums, and a
-// per-call `timeoutMs`.
+// per-call `timeoutMs` and `signal`.
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { KeyPart, KvU64 } from "@kvorum/keyspace";
 
@@ -34,7 +34,7 @@ export interface KvProvenance {
 
 /** An entry that exists. */
 export interface KvEntry<T> {
-  readonly key: KvKey;
+  readonly key: readonly KeyPart[];
   readonly value: T;
   /** 20 lower-case hex digits. Versionstamps sort in commit order. */
   readonly versionstamp: string;
@@ -45,7 +45,7 @@ export interface KvEntry<T> {
 export type KvEntryMaybe<T> =
   | KvEntry<T>
   | {
-      readonly key: KvKey;
+      readonly key: readonly KeyPart[];
       readonly value: null;
       readonly versionstamp: null;
       readonly provenance: KvProvenance;
@@ -66,6 +66,21 @@ export interface KvCommitError {
 
 export interface KvWriteOptions {
   /** Timeout of the call in ms, including retries. Default: the client's timeout. */
+  readonly timeoutMs?: number | undefined;
+  /** Cancels the call, which then throws the signal's reason. A write that was already sent throws outcome_unknown instead. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface KvListenOptions {
+  /** Stops taking messages. Running handlers finish and are acknowledged, and then listenQueue() resolves. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface KvCloseOptions {
+  /**
+   * The deadline in ms, after which running handlers and calls in flight are abandoned. Default: handlers get the client's timeout,
+   * and each call keeps its own.
+   */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -99,6 +114,8 @@ export interface KvWatchOptions {
   readonly raw?: boolean | undefined;
   /** Default: session if that is the Kv's default level, otherwise eventual. */
   readonly consistency?: KvWatchConsistencyLevel | undefined;
+  /** Ends the stream, without an error. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** A database that was written to and not dropped. */

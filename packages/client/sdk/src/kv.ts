@@ -4,17 +4,19 @@ import { assert, type ClientId, type DatacenterId } from "@kvorum/base";
 import { KEY_READ_BYTES_MAX, singleKeyRange, WATCH_KEYS_MAX } from "@kvorum/keyspace";
 import type { ReadRange } from "@kvorum/kv";
 import { AtomicOperation } from "./atomic-operation.ts";
-import { errorFromOutcome } from "./deno-errors.ts";
+import { BadResource, errorFromOutcome } from "./deno-errors.ts";
 import { COMMIT_VERSIONSTAMP, encodeReadKey } from "./encode-kv-key.ts";
 import { entryOfKey, provenanceFrom } from "./entries.ts";
-import { KvSession, type KvSessionParts } from "./kv-session.ts";
+import { type KvParts, KvSession } from "./kv-session.ts";
 import type {
+  KvCloseOptions,
   KvCommitResult,
   KvConsistencyLevel,
   KvDatabase,
   KvEnqueueOptions,
   KvEntryMaybe,
   KvKey,
+  KvListenOptions,
   KvListOptions,
   KvListSelector,
   KvReadOptions,
@@ -24,18 +26,13 @@ import type {
 } from "./kv-types.ts";
 import { KvListIterator } from "./list-iterator.ts";
 import type { KvCall } from "./observers/observer.ts";
-import { batchSizeFrom, watchLevelFrom } from "./options.ts";
+import { assertTimeout, batchSizeFrom, signalFrom, watchLevelFrom } from "./options.ts";
 import { QueueListener } from "./queue-listener.ts";
 import { createWatchStream } from "./watch-stream.ts";
 
-export interface KvParts extends KvSessionParts {
-  /** Called on close to release the submitter's owner. Default: closes the submitter. */
-  readonly onClose?: (() => void) | undefined;
-}
-
 export interface KvSessionOptions {
-  /** Another session's `bookmark`, to continue from. Default: a new session. */
-  readonly bookmark?: string | undefined;
+  /** Another session's `bookmark`, to continue from. Default, and for null or "": a new session. */
+  readonly bookmark?: string | null | undefined;
   /** The default consistency level of reads. Default: session. */
   readonly consistency?: KvConsistencyLevel | undefined;
 }
@@ -50,7 +47,6 @@ export interface KvSessionOptions {
  */
 export class Kv {
   readonly #session: KvSession;
-  readonly #onClose: () => void;
 
   /**
    * @throws TypeError — `parts` is missing (Deno's message)
@@ -61,10 +57,9 @@ export class Kv {
       throw new TypeError("Deno.Kv can not be constructed: use Deno.openKv instead");
     }
     this.#session = new KvSession(parts);
-    this.#onClose = parts.onClose ?? (() => parts.submitter.close());
   }
 
-  /** Identifies this client's commits in the log. */
+  /** Identifies this client's commits in the log. @throws KvorumError unreachable — the client is lazy, and not open yet */
   get clientId(): ClientId {
     return this.#session.submitter.clientId;
   }
@@ -88,9 +83,7 @@ export class Kv {
    * @throws TypeError — invalid bookmark or consistency level
    */
   session({ bookmark, consistency = "session" }: KvSessionOptions = {}): Kv {
-    this.#session.assertOpen();
-    const { submitter, database, timeoutMs, auditing: audit, observer } = this.#session;
-    return new Kv({ submitter, database, consistency, timeoutMs, bookmark, audit, observer, onClose: () => undefined });
+    return new Kv(this.#session.derive({ bookmark, consistency }));
   }
 
   /**
@@ -98,9 +91,7 @@ export class Kv {
    * @internal Use openKv().
    */
   onDatabase(database: string): Kv {
-    this.#session.assertOpen();
-    const { submitter, consistency, timeoutMs, auditing: audit, observer } = this.#session;
-    return new Kv({ submitter, database, consistency, timeoutMs, audit, observer, onClose: () => undefined });
+    return new Kv(this.#session.derive({ database }));
   }
 
   /** @internal For a handle that sends its operations through this one's client. */
@@ -154,6 +145,7 @@ export class Kv {
       cursor: options.cursor,
       reverse,
       batchSize,
+      signal: signalFrom(options),
       pullBatch: async ({ start, end }) => {
         const { ranges, provenance } = await this.#session.read(
           call,
@@ -178,24 +170,25 @@ export class Kv {
   }
 
   /**
-   * Calls `handler` for messages in the database's queue, up to 100 concurrently. Resolves when this Kv is closed.
+   * Calls `handler` for messages in the database's queue, up to 100 concurrently. Resolves when this Kv is closed
+   * or the signal is aborted.
    * A message is acknowledged when the handler returns or resolves. If the handler throws or the process dies, the
    * message is redelivered, so handlers must be idempotent. Messages are distributed among all listeners.
    * @throws Error — "Queue already closed": this Kv is closed
    * @throws KvorumError history_mismatch — the cluster was restored or created again
    */
   // biome-ignore lint/suspicious/noExplicitAny: as in Deno, the handler says what messages it expects
-  async listenQueue(handler: (message: any) => Promise<void> | void): Promise<void> {
-    if (this.#session.closing.aborted) {
+  async listenQueue(handler: (message: any) => Promise<void> | void, options?: KvListenOptions): Promise<void> {
+    if (!this.#session.lifecycle.acceptsCalls) {
       throw new Error("Queue already closed");
     }
-    await new QueueListener(this.#session, handler).run();
+    await new QueueListener(this.#session, handler, signalFrom(options)).run();
   }
 
   /**
    * Watches up to ten keys. Emits their entries from one snapshot immediately, and again whenever one changes. Changes
-   * that arrive faster than they are read are coalesced into the latest. The stream ends when this Kv is closed, and
-   * fails over to another datacenter if its current one is lost. It errors with history_mismatch if the cluster is replaced.
+   * that arrive faster than they are read are coalesced into the latest. The stream ends when this Kv is closed or the
+   * signal is aborted, and fails over to another datacenter if its current one is lost. It errors with history_mismatch if the cluster is replaced.
    * @throws TypeError — too many keys, an invalid key, or an invalid consistency level
    */
   watch<T extends readonly unknown[] = readonly unknown[]>(
@@ -216,7 +209,8 @@ export class Kv {
       throw new TypeError(`Key too large for read (max ${KEY_READ_BYTES_MAX} bytes)`);
     }
     const call = session.beginCall("watch");
-    return createWatchStream({ session, keys: [...keys], encodedKeys, raw: options.raw ?? false, level, call });
+    const signal = signalFrom(options);
+    return createWatchStream({ session, keys: [...keys], encodedKeys, raw: options.raw ?? false, level, call, signal });
   }
 
   /** Starts an atomic write: nothing is sent before its commit(). */
@@ -234,11 +228,8 @@ export class Kv {
 
   /** Lists the cluster's databases that have been written to and not dropped, by name. */
   async listDatabases(options?: KvWriteOptions): Promise<readonly KvDatabase[]> {
-    const timeoutMs = this.#session.timeoutOf(options);
-    const outcome = await this.#session.submit(this.#session.beginCall("listDatabases"), {
-      kind: "list_databases",
-      timeoutMs,
-    });
+    const call = this.#session.beginCall("listDatabases");
+    const outcome = await this.#session.request(call, (timeoutMs) => ({ kind: "list_databases", timeoutMs }), options);
     if (outcome.kind !== "databases") {
       throw errorFromOutcome(outcome);
     }
@@ -251,9 +242,12 @@ export class Kv {
    * @throws TypeError — invalid database name
    */
   async dropDatabase(database: string, options?: KvWriteOptions): Promise<void> {
-    const timeoutMs = this.#session.timeoutOf(options);
     const call = this.#session.beginCall("dropDatabase");
-    const outcome = await this.#session.submit(call, { kind: "drop_database", database, timeoutMs });
+    const outcome = await this.#session.request(
+      call,
+      (timeoutMs) => ({ kind: "drop_database", database, timeoutMs }),
+      options,
+    );
     if (outcome.kind !== "database_dropped") {
       throw errorFromOutcome(outcome);
     }
@@ -261,19 +255,34 @@ export class Kv {
 
   /** Closes the client, its watches and its listeners, abandoning operations in flight. @throws BadResource — already closed */
   close(): void {
-    this.#session.assertOpen();
+    if (!this.#session.lifecycle.isOpen) {
+      throw new BadResource();
+    }
     this[Symbol.dispose]();
   }
 
-  /** Like close(), but reads, writes and queue acknowledgements in flight still complete. Idempotent. */
-  closeGracefully(): void {
-    this.#session.close();
-    this.#session.whenIdle(this.#onClose);
+  /**
+   * Closes this Kv and the sessions of its client without losing work. Listeners take no more messages, and running handlers finish and
+   * are acknowledged. Then new calls are refused and watches end. Resolves when the calls in flight have ended, so that the process may
+   * exit. A second call returns the same promise, and ignoring it causes no unhandled rejection.
+   * @throws KvorumError deadline_exceeded — it is closed, but work was abandoned at the deadline; closed — close() abandoned it
+   * @throws TypeError — invalid timeoutMs
+   */
+  closeGracefully(options?: KvCloseOptions): Promise<void> {
+    const session = this.#session;
+    const timeoutMs = options?.timeoutMs ?? session.timeoutMs;
+    assertTimeout(timeoutMs);
+    const abandonsCalls = options?.timeoutMs !== undefined;
+    return session.lifecycle.closeGracefully({ timeoutMs, abandonsCalls, pause: session.pause.bind(session) });
+  }
+
+  /** @internal The close() of Deno's own handles, after which calls in flight still complete. Idempotent. */
+  closeAfterCalls(): void {
+    this.#session.lifecycle.closeAfterCalls();
   }
 
   [Symbol.dispose](): void {
-    this.#session.close();
-    this.#onClose();
+    this.#session.lifecycle.close();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -285,7 +294,7 @@ export class Kv {
     const session = this.#session;
     const nowMs = (): number => session.submitter.wallNowMs?.() ?? Date.now();
     return new AtomicOperation(
-      (write, options, fromMs) => session.commit(call ?? session.beginCall("commit"), { write, fromMs }, options),
+      (write, options) => session.commit(call ?? session.beginCall("commit"), write, options),
       nowMs,
     );
   }

@@ -85,6 +85,11 @@ export const POLL_SWEEP_MS = 200;
 /** The most that the gap between two checks counts, in ms. In a longer gap the event loop was blocked. */
 export const TIME_UNHEARD_MS_MAX = 250;
 
+/** The pause between attempts to open a client. A refused connection costs little, and a program should start soon after its cluster. */
+export const OPEN_RETRY_MS = 100;
+/** How long past its own timeout a call waits for the first attempt to open its client, to report why that failed. */
+export const OPEN_OVERRUN_MS_MAX = 250;
+
 /** How long discovery waits for the other seeds in the region of the first response: their round trips are equal, up to scheduling. */
 export const DISCOVERY_NEARBY_MS = 200;
 /** How long it waits for all seeds if there may be several histories: a TLS connection and a call across the longest link. */

@@ -19,6 +19,7 @@ export interface ListPlan {
   readonly cursor: string | undefined;
   readonly reverse: boolean;
   readonly batchSize: number;
+  readonly signal?: AbortSignal | undefined;
   readonly pullBatch: (range: ListRange) => Promise<ListBatch>;
   /** Called when the caller has read past the last entry of the range. */
   readonly onEnd?: () => void;
@@ -59,9 +60,12 @@ export class KvListIterator<T> implements AsyncIterableIterator<KvEntry<T>> {
   }
 
   async next(): Promise<IteratorResult<KvEntry<T>, undefined>> {
-    const { limit } = this.#plan;
+    const { limit, signal } = this.#plan;
     if (this.#position.at === "end" || (limit !== undefined && this.#yielded >= limit)) {
       return { value: undefined, done: true };
+    }
+    if (signal?.aborted) {
+      throw signal.reason;
     }
     const batch = this.#readyBatch ?? (await this.#nextBatch());
     const stored = batch?.entries[this.#batchOffset];

@@ -1,18 +1,20 @@
 // openKv(): opens a Kv for a target. This package has no storage engine, so in-process stores are opened by one that
 // has.
+import { resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import type { ClientAccess } from "@kvorum/protocol/client";
 import { environment, realTime } from "@kvorum/runtime";
-import { Kv, type KvParts } from "./kv.ts";
+import { Kv } from "./kv.ts";
 import type { KvConsistencyLevel } from "./kv-types.ts";
+import { LazySubmitter, type OpenBackend, type OpenedBackend } from "./lazy-submitter.ts";
 import { type AuditOptions, auditFrom } from "./observers/audit-options.ts";
 import { openCluster } from "./open-submitter.ts";
 import { assertConsistency, assertDatabase, assertTimeout, clientRegionFrom } from "./options.ts";
 import { fetchClusterEndpoints } from "./remote/cluster-endpoints.ts";
 import { openRedirected } from "./store-redirect.ts";
 import type { Submitter } from "./submitter.ts";
-import { type KvTarget, parseTarget, type StoreTarget } from "./target.ts";
+import { type KvTarget, parseTarget, type StoreTarget, type Target } from "./target.ts";
 
 /**
  * Options for any target. `region`, `accessToken`, `tls` and the audit options apply only to clusters; a local store
@@ -20,7 +22,8 @@ import { type KvTarget, parseTarget, type StoreTarget } from "./target.ts";
  */
 export interface OpenKvOptions extends AuditOptions, ClientAccess {
   /**
-   * The client's region in the link matrix. Default: from the URL, else colocated with the datacenter it connects to.
+   * The client's region in the link matrix. Default: from the URL; else the region of its addresses, if they are all in one region other
+   * than the primary. Any other client is colocated with whichever datacenter it calls.
    */
   readonly region?: string | undefined;
   /**
@@ -30,16 +33,21 @@ export interface OpenKvOptions extends AuditOptions, ClientAccess {
   readonly database?: string | undefined;
   /** The default consistency level of reads. Default: from the URL, else strong. */
   readonly consistency?: KvConsistencyLevel | undefined;
-  /** Timeout of cluster discovery and default timeout of calls, in ms, including retries. Default: 5000. */
+  /** Timeout of opening and default timeout of calls, in ms, including retries. Default: 5000. */
   readonly timeoutMs?: number | undefined;
+  /**
+   * Neither connects nor opens a store until the first call. If that fails, the call throws what openKv() would have, and the next call
+   * tries again. Default: false.
+   */
+  readonly lazy?: boolean | undefined;
 }
 
 /** Opens an in-process store. */
-export type OpenStore = (store: StoreTarget) => Promise<Submitter>;
+export type OpenStore = (store: StoreTarget, options: { readonly timeoutMs: number }) => Promise<Submitter>;
 
 /**
  * Connects to a cluster through any of its datacenters: discovers the others, measures their latency, and uses the
- * nearest.
+ * nearest. It retries until its timeout, so a program may start before its cluster.
  *
  * @param target "host:port", "kvorum://host:port", several of them, or the KV Connect URL that `kvorum up` prints.
  * Default: KVORUM_KV_PATH
@@ -67,36 +75,73 @@ export async function openKvWith(
   target: KvTarget | undefined,
   options: OpenKvOptions,
 ): Promise<Kv> {
-  const { database, consistency = "strong", timeoutMs = TIMEOUT_MS_DEFAULT } = options;
+  const { timeoutMs = TIMEOUT_MS_DEFAULT, lazy = false } = options;
   const parsed = parseTarget(target, environment);
-  assertConsistency(consistency);
+  const inUrl = (parsed.kind === "cluster" && parsed.settings) || {};
+  const { database = inUrl.database, consistency = inUrl.consistency, region = inUrl.region } = options;
+  if (consistency !== undefined) {
+    assertConsistency(consistency);
+  }
   assertDatabase(database);
+  assertSameDatabase({ inUrl: inUrl.database, inOptions: database, url: String(target ?? environment.KVORUM_KV_PATH) });
   assertTimeout(timeoutMs);
-  const clientRegion = clientRegionFrom(options.region);
+  clientRegionFrom(region);
   const audit = auditFrom(options, environment);
-  const redirected = openRedirected(target, parsed, database);
+  const redirected = openRedirected(target, parsed, options.database);
   if (redirected !== undefined) {
     return new Kv({ consistency, timeoutMs, ...(await redirected) });
   }
-  switch (parsed.kind) {
-    case "memory":
-    case "folder":
-      return new Kv({ consistency, timeoutMs, submitter: await openStore(parsed), database });
-    case "cluster": {
-      const submitter = await openCluster(parsed, { ...options, clientRegion, timeoutMs });
-      return new Kv({ submitter, database, consistency, timeoutMs, audit });
-    }
-    case "kv_connect":
-      return new Kv({ ...(await openByUrl(parsed.url, options, timeoutMs)), timeoutMs, audit });
+  const isLocal = parsed.kind === "memory" || parsed.kind === "folder";
+  const parts = { database, consistency, timeoutMs, audit: isLocal ? undefined : audit };
+  // The working directory may change before a lazy client's first call.
+  const fixed = lazy && parsed.kind === "folder" ? { ...parsed, directory: resolve(parsed.directory) } : parsed;
+  const submitter = new LazySubmitter(openerOf(fixed, openStore, { ...options, region, timeoutMs }), timeoutMs);
+  if (lazy) {
+    return new Kv({ ...parts, submitter });
+  }
+  try {
+    return new Kv({ ...parts, ...(await submitter.whenOpen(timeoutMs)) });
+  } catch (error) {
+    submitter.close();
+    throw error;
   }
 }
 
-/** Options override the URL's settings, except that the database must not conflict with the URL's. */
+function openerOf(target: Target, openStore: OpenStore, options: OpenKvOptions & { timeoutMs: number }): OpenBackend {
+  const { timeoutMs, accessToken, tls } = options;
+  switch (target.kind) {
+    case "memory":
+    case "folder":
+      return async () => ({ submitter: await openStore(target, { timeoutMs }) });
+    case "cluster": {
+      const settings = {
+        accessToken,
+        tls,
+        timeoutMs,
+        clientRegion: clientRegionFrom(options.region),
+        infersRegion: true,
+      };
+      return async (signal) => ({ submitter: await openCluster(target, { ...settings, signal }) });
+    }
+    case "kv_connect":
+      return (signal) => openByUrl(target.url, options, signal);
+  }
+}
+
+/** Options override a URL's settings, except for its database: writing to another one is never what both meant. */
+function assertSameDatabase(names: { inUrl: string | undefined; inOptions: string | undefined; url: string }): void {
+  if (names.inUrl && names.inOptions !== names.inUrl) {
+    const [named, wanted] = [names.inUrl, names.inOptions].map((name) => JSON.stringify(name));
+    throw new TypeError(`the URL names the database ${named}, the options ${wanted}: received ${names.url}`);
+  }
+}
+
 async function openByUrl(
   url: string,
-  options: OpenKvOptions,
-  timeoutMs: number,
-): Promise<Pick<KvParts, "submitter" | "database" | "consistency">> {
+  options: OpenKvOptions & { timeoutMs: number },
+  signal: AbortSignal,
+): Promise<OpenedBackend> {
+  const { timeoutMs } = options;
   const isHttps = /^https:/i.test(url);
   if (options.tls !== undefined && !isHttps) {
     throw new TypeError(`with the option tls a URL begins with https://: received ${url}`);
@@ -105,20 +150,17 @@ async function openByUrl(
   const { completeAccess } = await import("@kvorum/protocol/client");
   const access = completeAccess({ accessToken, tls }, environment);
   const startedAtMs = realTime.nowMs();
-  const endpoints = await fetchClusterEndpoints({ url, ...access, timeoutMs });
+  const endpoints = await fetchClusterEndpoints({ url, ...access, timeoutMs, signal });
   const {
     database = endpoints.database,
     consistency = endpoints.consistency,
     region = endpoints.region ?? undefined,
   } = options;
-  if (endpoints.database !== "" && database !== endpoints.database) {
-    const [named, wanted] = [endpoints.database, database].map((name) => JSON.stringify(name));
-    throw new TypeError(`the URL names the database ${named}, the options ${wanted}: received ${url}`);
-  }
+  assertSameDatabase({ inUrl: endpoints.database, inOptions: database, url });
   const leftMs = Math.max(1, timeoutMs - (realTime.nowMs() - startedAtMs));
   // Behind a TLS-terminating proxy the cluster may use plaintext. An explicit `tls` option is never downgraded.
   const grpcTls = endpoints.isClearText && options.tls === undefined ? undefined : access.tls;
-  const clusterOptions = { ...access, tls: grpcTls, clientRegion: clientRegionFrom(region), timeoutMs: leftMs };
+  const clusterOptions = { ...access, tls: grpcTls, clientRegion: clientRegionFrom(region), timeoutMs, leftMs, signal };
   try {
     return { submitter: await openCluster(endpoints.cluster, clusterOptions), database, consistency };
   } catch (error) {

@@ -1,14 +1,15 @@
 // openSubmitter(): the remote client of a cluster, without the Kv API on top of it.
 
 import { randomFillSync } from "node:crypto";
-import { bytesToHex, type ClientId, parseClientId, type Region } from "@kvorum/base";
+import { bytesToHex, type ClientId, parseClientId } from "@kvorum/base";
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import type { KvConnection } from "@kvorum/protocol";
 import type { ClientAccess } from "@kvorum/protocol/client";
 import { environment } from "@kvorum/runtime";
+import { onAbort } from "./on-abort.ts";
 import { assertTimeout, clientRegionFrom } from "./options.ts";
 import { SYSTEM_CLOCK } from "./remote/client-clock.ts";
-import type { Connect } from "./remote/discovery.ts";
+import type { Connect, DiscoveryOptions } from "./remote/discovery.ts";
 import { RemoteSubmitter } from "./remote/remote-submitter.ts";
 import { DatacenterRouter } from "./remote/router.ts";
 import type { Submitter } from "./submitter.ts";
@@ -29,7 +30,8 @@ export interface OpenSubmitterOptions extends ClientAccess {
 }
 
 /**
- * For programs that handle encoded keys and values, such as export and import. Others use openKv().
+ * For programs that handle encoded keys and values, such as export and import. Others use openKv(). Unlike that, it fails at once
+ * if every address refuses the connection.
  * @param target cluster addresses, as for openKv
  * @throws TypeError — invalid target or option
  * @throws KvorumError unreachable — no address responded in time, or no datacenter can serve; the message lists each
@@ -47,35 +49,47 @@ export async function openSubmitter(
   });
 }
 
-/** @throws KvorumError unreachable — as openSubmitter */
+interface OpenClusterOptions
+  extends Omit<OpenSubmitterOptions, "region" | "timeoutMs">,
+    Pick<DiscoveryOptions, "clientRegion" | "infersRegion" | "timeoutMs" | "leftMs"> {
+  /** Ends the attempt. */
+  readonly signal?: AbortSignal;
+}
+
+/** One attempt. @throws KvorumError unreachable — as openSubmitter */
 export async function openCluster(
   { seeds, addresses, wantsTls }: ClusterTarget,
-  {
-    clientRegion,
-    timeoutMs,
-    accessToken,
-    tls,
-    isConfined = false,
-  }: Omit<OpenSubmitterOptions, "region"> & { readonly clientRegion: Region | null; readonly timeoutMs: number },
+  { accessToken, tls, isConfined = false, signal, ...discovery }: OpenClusterOptions,
 ): Promise<Submitter> {
   // Loaded on first use: Node's TLS and HTTP/2 modules are slow to load, and a local store needs neither.
   const { completeAccess, connectKv } = await import("@kvorum/protocol/client");
   const access = completeAccess({ accessToken, tls: tls ?? (wantsTls ? {} : undefined) }, environment);
+  const unsubscribes: (() => void)[] = [];
+  let whileOpening = signal;
   const connect: Connect = (options) => {
     const connection = connectKv(options, access);
+    if (whileOpening !== undefined) {
+      unsubscribes.push(onAbort(whileOpening, () => connection.close()));
+    }
     return isConfined ? confined(connection, addresses) : connection;
   };
   const clientId = createClientId();
-  const router = await DatacenterRouter.open({
-    seeds,
-    addresses,
-    clientId,
-    clientRegion,
-    timeoutMs,
-    connect,
-    clock: SYSTEM_CLOCK,
-  });
-  return new RemoteSubmitter({ clientId, router, clock: SYSTEM_CLOCK, random: Math.random });
+  try {
+    const router = await DatacenterRouter.open({
+      ...discovery,
+      seeds,
+      addresses,
+      clientId,
+      connect,
+      clock: SYSTEM_CLOCK,
+    });
+    return new RemoteSubmitter({ clientId, router, clock: SYSTEM_CLOCK, random: Math.random });
+  } finally {
+    whileOpening = undefined;
+    for (const unsubscribe of unsubscribes) {
+      unsubscribe();
+    }
+  }
 }
 
 function confined(connection: KvConnection, named: ClusterTarget["addresses"]): KvConnection {

@@ -58,6 +58,18 @@ export function assertTimeout(timeoutMs: number): void {
   }
 }
 
+/** @throws TypeError — not an AbortSignal */
+export function signalFrom(
+  options: { readonly signal?: AbortSignal | undefined } | undefined,
+): AbortSignal | undefined {
+  const signal = options?.signal ?? undefined;
+  // Not instanceof: a test sandbox has a class of its own.
+  if (signal !== undefined && typeof signal.addEventListener !== "function") {
+    throw new TypeError(`signal must be an AbortSignal, such as the signal of an AbortController: received ${signal}`);
+  }
+  return signal;
+}
+
 /**
  * Entries that a list fetches at once.
  * @throws Error — a limit or batchSize that is not a positive integer (Deno's texts)

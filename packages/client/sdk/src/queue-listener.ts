@@ -10,6 +10,7 @@ import { errorFromOutcome } from "./deno-errors.ts";
 import type { KvSession } from "./kv-session.ts";
 import { POLL_RETRY_MS, QUEUE_KEEP_MS, QUEUE_POLL_MS } from "./limits.ts";
 import type { KvCall } from "./observers/observer.ts";
+import { abortedByAny, onAbort } from "./on-abort.ts";
 import { isTransientFailure } from "./remote/polling.ts";
 import { v8Serializer } from "./values/v8-serializer.ts";
 
@@ -19,30 +20,47 @@ export class QueueListener {
   readonly #session: KvSession;
   readonly #handler: QueueHandler;
   readonly #call: KvCall;
-  readonly #stopSignal: AbortSignal;
-  readonly #stopping = new AbortController();
+  /** Aborted when it must take no more messages. */
+  readonly #draining: AbortController;
+  /** Aborted when the messages that it holds are left to be redelivered, or when it has ended and holds none. */
+  readonly #stopping: AbortController;
   /** Being handled, or awaiting confirmation of the result. Invariant: at most QUEUE_HANDLERS_MAX. */
   readonly #held = new Set<Delivery>();
   #onPlaceFree: (() => void) | null = null;
 
-  constructor(session: KvSession, handler: QueueHandler) {
+  constructor(session: KvSession, handler: QueueHandler, signal: AbortSignal | undefined) {
     this.#session = session;
     this.#handler = handler;
     this.#call = session.beginCall("listenQueue");
-    this.#stopSignal = AbortSignal.any([session.closing, this.#stopping.signal]);
+    this.#stopping = abortedByAny(session.lifecycle.closingSignals);
+    this.#draining = abortedByAny([...session.lifecycle.drainingSignals, this.#stopping.signal, signal]);
   }
 
-  /** Resolves when the session or its client is closed; rejects on a non-retryable error. */
+  /** Resolves when it has drained, or when the session or its client is closed; rejects on a non-retryable error. */
   async run(): Promise<void> {
-    const kept = new AbortController();
-    const keeping = this.#continueKeeping(AbortSignal.any([this.#stopSignal, kept.signal]));
+    const [draining, stopping] = [this.#draining.signal, this.#stopping.signal];
     try {
-      while (!this.#stopSignal.aborted) {
+      const opening = this.#session.untilOpen(draining);
+      if (opening !== undefined) {
+        await opening;
+      }
+      void this.#continueKeeping(stopping);
+      while (!draining.aborted) {
         await this.#takeSome();
       }
+      while (this.#held.size > 0 && !stopping.aborted) {
+        await this.#placeFree(stopping);
+      }
     } finally {
-      kept.abort();
-      await keeping;
+      this.#draining.abort();
+      this.#stopIfDrained();
+    }
+  }
+
+  /** After an error of the listener, its running handlers are still acknowledged. */
+  #stopIfDrained(): void {
+    if (this.#draining.signal.aborted && this.#held.size === 0) {
+      this.#stopping.abort();
     }
   }
 
@@ -56,10 +74,13 @@ export class QueueListener {
   async #takeSome(): Promise<void> {
     const messagesMax = QUEUE_HANDLERS_MAX - this.#held.size;
     if (messagesMax === 0) {
-      await this.#placeFree();
+      await this.#placeFree(this.#draining.signal);
       return;
     }
     const outcome = await this.#step({ kind: "take", messagesMax }, QUEUE_POLL_MS);
+    if (this.#draining.signal.aborted) {
+      return; // any messages in this outcome are redelivered
+    }
     if (outcome.kind === "queue") {
       for (const delivery of outcome.deliveries) {
         void this.#deliver(delivery);
@@ -67,7 +88,7 @@ export class QueueListener {
     } else if (isClosed(outcome)) {
       this.#stopping.abort();
     } else if (isTransientFailure(outcome)) {
-      await this.#session.pause(POLL_RETRY_MS, this.#stopSignal);
+      await this.#session.pause(POLL_RETRY_MS, this.#draining.signal);
     } else {
       throw errorFromOutcome(outcome);
     }
@@ -77,11 +98,14 @@ export class QueueListener {
   async #deliver(delivery: Delivery): Promise<void> {
     assert(this.#held.size < QUEUE_HANDLERS_MAX, `a handler is free, found ${this.#held.size} busy`);
     this.#held.add(delivery);
+    this.#session.lifecycle.handlerStarted();
     this.#session.bookmarks.saw(delivery.versionstamp); // the session must see the writes committed with the message
     const ok = await this.#isHandled(delivery);
     await this.#finish(delivery, ok);
     this.#held.delete(delivery);
     this.#onPlaceFree?.();
+    this.#stopIfDrained();
+    this.#session.lifecycle.handlerEnded();
   }
 
   async #isHandled({ payload }: Delivery): Promise<boolean> {
@@ -101,19 +125,19 @@ export class QueueListener {
   /** Retries until the result is committed, or the message is left to be redelivered. */
   async #finish({ versionstamp, position, delivery }: Delivery, ok: boolean): Promise<void> {
     const step: QueueStep = { kind: "finish", deliveries: [{ versionstamp, position, delivery, ok }] };
-    while (!this.#stopSignal.aborted) {
+    while (!this.#stopping.signal.aborted) {
       const outcome = await this.#step(step, this.#session.timeoutMs);
       const waitsForSpace = outcome.kind === "failed" && outcome.code === "disk_full";
       if (!isTransientFailure(outcome) && !waitsForSpace) {
         return;
       }
-      await this.#session.pause(POLL_RETRY_MS, this.#stopSignal);
+      await this.#session.pause(POLL_RETRY_MS, this.#stopping.signal);
     }
   }
 
   /** A renewal is not retried: the next follows soon, and a message whose lease expires is redelivered. */
   #keep(): void {
-    if (this.#held.size > 0 && !this.#stopSignal.aborted) {
+    if (this.#held.size > 0 && !this.#stopping.signal.aborted) {
       const deliveries = [...this.#held].map(({ versionstamp, position, delivery }) => ({
         versionstamp,
         position,
@@ -125,18 +149,20 @@ export class QueueListener {
 
   #step(step: QueueStep, timeoutMs: number): Promise<Outcome> {
     const { database } = this.#session;
+    const operation = { kind: "queue", step, timeoutMs, database } as const;
     // Cancelling an acknowledgement would deliver a handled message again.
-    const signal = step.kind === "finish" ? undefined : this.#stopSignal;
-    return this.#session.submit(this.#call, { kind: "queue", step, timeoutMs, database }, signal);
+    if (step.kind === "finish") {
+      return this.#session.lifecycle.trackCall(this.#session.submit(this.#call, operation));
+    }
+    return this.#session.submit(this.#call, operation, (step.kind === "take" ? this.#draining : this.#stopping).signal);
   }
 
-  async #placeFree(): Promise<void> {
+  async #placeFree(signal: AbortSignal): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
-    const wake = (): void => resolve();
-    this.#onPlaceFree = wake;
-    this.#stopSignal.addEventListener("abort", wake);
+    this.#onPlaceFree = resolve;
+    const unsubscribe = onAbort(signal, resolve);
     await promise;
-    this.#stopSignal.removeEventListener("abort", wake);
+    unsubscribe();
     this.#onPlaceFree = null;
   }
 }

@@ -1,6 +1,6 @@
 // Lets a tool send a program's stores to its cluster. The redirects are globals, because the tool and the application may each load
 // their own copy of the SDK.
-import type { KvParts } from "./kv.ts";
+import type { KvParts } from "./kv-session.ts";
 import type { KvTarget, StoreTarget, Target } from "./target.ts";
 
 /** Undefined: openKv() opens the target itself. */

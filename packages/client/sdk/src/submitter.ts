@@ -7,6 +7,8 @@ import type { Operation, Outcome, SequenceRange } from "@kvorum/kv";
 export interface SubmitReport {
   /** The operation waited for a connection set-up, because the client had been idle. */
   hasReconnected?: boolean | undefined;
+  /** A write that was cancelled is known not to be applied. Without this, the caller reports its outcome as unknown. */
+  isNotApplied?: boolean | undefined;
 }
 
 export interface Submitter {
@@ -32,7 +34,7 @@ export interface Submitter {
    * bookmark_lost — the session's bookmark is not in the cluster's log
    * closed — close() was called, or the signal was aborted
    *
-   * A watch or take waits up to `timeoutMs` for an event, and then returns normally.
+   * Any operation may have a signal. A watch or take waits up to `timeoutMs` for an event, and then returns normally.
    */
   submit(operation: Operation, signal?: AbortSignal, report?: SubmitReport): Promise<Outcome>;
   /**

@@ -2,11 +2,13 @@
 //
 // A cluster is "host:port" or "kvorum://host:port", or several of either, comma-separated or as a list; "kvorums://"
 // uses TLS. A named address, "us-east4-a=127.0.0.1:7410", overrides that datacenter's advertised address, which is
-// unreachable behind a port mapping. The third form is the cluster's KV Connect URL.
+// unreachable behind a port mapping. An address may end in settings: "?region=europe-west3&database=shop&consistency=eventual".
+// The third form is the cluster's KV Connect URL.
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type DatacenterId, parseDatacenterId } from "@kvorum/base";
 import { checkingArguments } from "./deno-errors.ts";
+import { parseUrlSettings, type UrlSettings } from "./url-settings.ts";
 
 /** The target of openKv(): a path or a cluster. */
 export type KvTarget = string | URL | readonly string[];
@@ -24,6 +26,8 @@ export interface ClusterTarget {
   readonly addresses: ReadonlyMap<DatacenterId, string>;
   /** Some address was written with kvorums://. */
   readonly wantsTls?: true;
+  /** From the query of its addresses. */
+  readonly settings?: UrlSettings;
 }
 
 export type Target = StoreTarget | ClusterTarget | { readonly kind: "kv_connect"; readonly url: string };
@@ -38,7 +42,7 @@ const CLUSTER_SCHEME = /^kvorums?:\/\//;
 /** A single letter before the colon is a drive. */
 const SCHEME_PATTERN = /^([a-z][a-z0-9+.-]+):\/\//i;
 /** Strings that are not plausible directories: host:port with any prefix, and a URL without its scheme. */
-const ADDRESS_LIKE_PATTERN = /^(?:[^=/]*=)?(?:kvorums?:\/\/)?(?:\[[^\]/]*\]|[A-Za-z0-9._-]+):[0-9]+(?:\/|$)/;
+const ADDRESS_LIKE_PATTERN = /^(?:[^=/]*=)?(?:kvorums?:\/\/)?(?:\[[^\]/]*\]|[A-Za-z0-9._-]+):[0-9]+(?:[/?]|$)/;
 const ADDRESS_PATTERN = /^(?:\[[0-9a-fA-F:.]+\]|[A-Za-z0-9._-]+):([0-9]{1,5})$/;
 const PORT_MAX = 65_535;
 
@@ -58,7 +62,9 @@ export function parseTarget(
  * @throws TypeError — no address, an address that is not host:port, or an invalid name
  */
 export function parseAddresses(given: string | readonly string[]): ClusterTarget {
-  const entries = partsOf(given).map(parseEntry);
+  const parts = partsOf(given).map((part) => part.split("?"));
+  const entries = parts.map(([entry = ""]) => parseEntry(entry));
+  const queries = parts.flatMap(([, ...query]) => (query.length === 0 ? [] : [query.join("?")]));
   if (entries.length === 0) {
     throw new TypeError('a cluster needs an address, "host:port" or "kvorum://host:port": received none');
   }
@@ -67,6 +73,7 @@ export function parseAddresses(given: string | readonly string[]): ClusterTarget
     seeds: [...new Set(entries.map(({ address }) => address))],
     addresses: new Map(entries.flatMap(({ name, address }) => (name === null ? [] : [[name, address] as const]))),
     ...(partsOf(given).some((part) => part.includes("kvorums://")) ? { wantsTls: true } : {}),
+    ...(queries.length > 0 ? { settings: parseUrlSettings(queries.join("&")) } : {}),
   };
 }
 
@@ -131,7 +138,10 @@ function parseAddress(text: string): string {
   const address = text.replace(CLUSTER_SCHEME, "").replace(/\/$/, "");
   const port = Number(ADDRESS_PATTERN.exec(address)?.[1]);
   if (!(port >= 1 && port <= PORT_MAX)) {
-    throw new TypeError(`an address is "host:port" or "kvorum://host:port": received ${JSON.stringify(text)}`);
+    const hint = /:\d+\/./.test(address)
+      ? '; settings go in its query, as in "?region=europe-west3&database=shop"'
+      : "";
+    throw new TypeError(`an address is "host:port" or "kvorum://host:port"${hint}: received ${JSON.stringify(text)}`);
   }
   return address;
 }

@@ -9,6 +9,7 @@ import type { KvSession, ReadOutcome } from "./kv-session.ts";
 import type { KvEntryMaybe, KvKey, KvWatchConsistencyLevel } from "./kv-types.ts";
 import { POLL_RETRY_MS, WATCH_POLL_MS } from "./limits.ts";
 import type { KvCall } from "./observers/observer.ts";
+import { abortedByAny } from "./on-abort.ts";
 import { isTransientFailure } from "./remote/polling.ts";
 
 export interface WatchPlan {
@@ -18,12 +19,13 @@ export interface WatchPlan {
   readonly raw: boolean;
   readonly level: KvWatchConsistencyLevel;
   readonly call: KvCall;
+  readonly signal?: AbortSignal | undefined;
 }
 
 type Entries = readonly KvEntryMaybe<unknown>[];
 
 /**
- * Ends when the session is closed, and errors on a non-retryable failure. Does not poll while an emission is unread.
+ * Ends when the session is closed or the signal is aborted, and errors on a non-retryable failure. Does not poll while an emission is unread.
  */
 export function createWatchStream(plan: WatchPlan): ReadableStream<Entries> {
   const watch = new Watch(plan);
@@ -42,8 +44,9 @@ export function createWatchStream(plan: WatchPlan): ReadableStream<Entries> {
 
 class Watch {
   readonly #plan: WatchPlan;
-  readonly #cancelling = new AbortController();
-  readonly #stopSignal: AbortSignal;
+  /** Ends the wait for an emission. There is none between waits, so that a stream that is never read again can be garbage-collected. */
+  #waiting: AbortController | undefined;
+  #isCancelled = false;
   /** Per key, as it was emitted last; null before the first answer. */
   #seen: readonly (Versionstamp | null)[] | null = null;
   /** The log position of the last response. */
@@ -51,40 +54,56 @@ class Watch {
 
   constructor(plan: WatchPlan) {
     this.#plan = plan;
-    this.#stopSignal = AbortSignal.any([plan.session.closing, this.#cancelling.signal]);
   }
 
   get cancelled(): boolean {
-    return this.#cancelling.signal.aborted;
+    return this.#isCancelled;
   }
 
   cancel(): void {
-    this.#cancelling.abort();
+    this.#isCancelled = true;
+    this.#waiting?.abort();
   }
 
   /** The next emission; null at the end of the stream. A watch of no keys never emits. */
   async next(): Promise<Entries | null> {
-    while (!this.#stopSignal.aborted && this.#plan.keys.length > 0) {
-      const consistency = await this.#consistency();
-      if (this.#stopSignal.aborted) {
-        break;
+    const { session, keys, raw } = this.#plan;
+    const waiting = abortedByAny([...session.lifecycle.closingSignals, this.#plan.signal]);
+    const { signal } = waiting;
+    this.#waiting = waiting;
+    try {
+      const opening = session.untilOpen(signal);
+      if (opening !== undefined) {
+        await opening;
       }
-      const outcome = await this.#poll(consistency);
-      if (outcome.kind === "read") {
-        const changed = this.#advance(outcome);
-        if (changed || this.#plan.raw) {
-          return this.#entriesOf(outcome);
+      while (!signal.aborted && keys.length > 0) {
+        const consistency = await this.#consistency(signal);
+        if (signal.aborted) {
+          break;
         }
-      } else if (outcome.kind === "failed" && outcome.code === "closed") {
-        return null;
-      } else {
-        await this.#recover(outcome);
+        const outcome = await this.#poll(consistency, signal);
+        if (outcome.kind === "read") {
+          if (this.#advance(outcome) || raw) {
+            return this.#entriesOf(outcome);
+          }
+        } else if (outcome.kind === "failed" && outcome.code === "closed") {
+          return null;
+        } else {
+          await this.#recover(outcome, signal);
+        }
       }
+      return null;
+    } catch (error) {
+      if (signal.aborted) {
+        return null;
+      }
+      throw error;
+    } finally {
+      waiting.abort();
     }
-    return null;
   }
 
-  async #poll(consistency: Consistency): Promise<Outcome> {
+  async #poll(consistency: Consistency, signal: AbortSignal): Promise<Outcome> {
     const { session, encodedKeys: keys, call } = this.#plan;
     const { database } = session;
     const operation = {
@@ -95,10 +114,10 @@ class Watch {
       timeoutMs: WATCH_POLL_MS,
       database,
     } as const;
-    return await session.submit(call, operation, this.#stopSignal);
+    return await session.submit(call, operation, signal);
   }
 
-  async #consistency(): Promise<Consistency> {
+  async #consistency(signal: AbortSignal): Promise<Consistency> {
     const { session, level, call } = this.#plan;
     if (level === "strong") {
       return { level };
@@ -106,7 +125,9 @@ class Watch {
     if (this.#bookmark !== null) {
       return { level: "session", bookmark: this.#bookmark };
     }
-    return level === "session" ? await session.sessionConsistency(call, session.timeoutMs) : { level };
+    return level === "session"
+      ? await session.sessionConsistency(call, { timeoutMs: session.timeoutMs, signal })
+      : { level };
   }
 
   /** Records a response, and returns whether anything changed. */
@@ -127,12 +148,12 @@ class Watch {
    * Waits before the next poll, if any. A forced failover may have lost the last emitted state: a watch without a
    * guarantee against that resumes from the current state.
    */
-  async #recover(outcome: Outcome): Promise<void> {
+  async #recover(outcome: Outcome, signal: AbortSignal): Promise<void> {
     if (outcome.kind === "failed" && outcome.code === "bookmark_lost" && this.#plan.level === "eventual") {
       this.#bookmark = null;
     } else if (!isTransientFailure(outcome)) {
       throw errorFromOutcome(outcome);
     }
-    await this.#plan.session.pause(POLL_RETRY_MS, this.#stopSignal);
+    await this.#plan.session.pause(POLL_RETRY_MS, signal);
   }
 }

@@ -34,7 +34,8 @@ export class Attempts {
     const kind = `${datacenter} ${error.code}`;
     const known = this.#failures.get(kind);
     if (known !== undefined || this.#failures.size < LINES_MAX) {
-      const text = `${datacenter} (${error.code}: ${error.message})`;
+      // A node names the timeout of its attempt, which is only a part of the one that the caller set.
+      const text = `${datacenter} (${error.code}: ${error.message.replace(/within \d+ ms/, "in time")})`;
       this.#failures.set(kind, { text, count: (known?.count ?? 0) + 1 });
     }
   }

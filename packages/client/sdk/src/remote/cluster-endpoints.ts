@@ -6,10 +6,14 @@ import { text as readText } from "node:stream/consumers";
 import { isError, isErrorCode, KvorumError } from "@kvorum/base";
 import { DISCOVERY_MEDIA_TYPE } from "@kvorum/kv";
 import type { ClientAccess } from "@kvorum/protocol";
+import { abortedByAny } from "../on-abort.ts";
 import { type ClusterTarget, parseAddresses } from "../target.ts";
+import { SYSTEM_CLOCK } from "./client-clock.ts";
 
 /** Characters quoted from an unexpected response: enough for an error message, but not an HTML page. */
 const REASON_LENGTH_MAX = 300;
+/** How a proxy responds while the nodes behind it start. */
+const PROXY_FAILURES = [502, 503, 504];
 const ELSEWHERE = "databases of Deno Deploy and denokv are opened by openKv of @deno/kv";
 
 export interface ClusterEndpoints {
@@ -26,6 +30,7 @@ export interface ClusterEndpoints {
 export interface EndpointLookupOptions extends ClientAccess {
   readonly url: string;
   readonly timeoutMs: number;
+  readonly signal: AbortSignal;
 }
 
 /**
@@ -42,6 +47,9 @@ export async function fetchClusterEndpoints(options: EndpointLookupOptions): Pro
   }
   if (statusCode === 200 && headers["content-type"] === DISCOVERY_MEDIA_TYPE) {
     return endpointsFrom(text);
+  }
+  if (PROXY_FAILURES.includes(statusCode)) {
+    throw new KvorumError("unreachable", `open ${url}: ${refusalFrom(options, statusCode, text)}`);
   }
   throw new KvorumError("invalid_argument", `open ${url}: ${refusalFrom(options, statusCode, text)} (${ELSEWHERE})`);
 }
@@ -62,12 +70,15 @@ async function post({
   accessToken,
   tls,
   timeoutMs,
+  signal,
 }: EndpointLookupOptions): Promise<{ readonly response: IncomingMessage; readonly text: string }> {
+  const cancelling = abortedByAny([signal]);
+  const cancelTimer = SYSTEM_CLOCK.callAfter(timeoutMs, () => cancelling.abort(new Error("no answer in time")));
   const authorization = accessToken === undefined ? {} : { authorization: `Bearer ${accessToken}` };
   try {
     const { request } = tls === undefined ? await import("node:http") : await import("node:https");
     const headers = { accept: DISCOVERY_MEDIA_TYPE, ...authorization };
-    const options = { method: "POST", headers, agent: false, signal: AbortSignal.timeout(timeoutMs), ...tls };
+    const options = { method: "POST", headers, agent: false, signal: cancelling.signal, ...tls };
     const response = await new Promise<IncomingMessage>((resolve, reject) =>
       request(url, options, resolve).on("error", reject).end(),
     );
@@ -78,6 +89,9 @@ async function post({
       `no cluster found: tried ${url}, the HTTP port of a datacenter (${causeOf(error)})`,
       { cause: error },
     );
+  } finally {
+    cancelTimer();
+    cancelling.abort();
   }
 }
 

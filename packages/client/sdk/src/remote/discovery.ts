@@ -17,8 +17,12 @@ export interface DiscoveryOptions {
   /** host:port overrides for datacenters whose advertised address is not the one to use from here. */
   readonly addresses: ReadonlyMap<DatacenterId, string>;
   readonly clientRegion: Region | null;
+  /** Without a `clientRegion`, the client is in the region of its seeds, if they are all in one region other than the primary. */
+  readonly infersRegion?: boolean;
   /** Timeout of discovery and the first response from a datacenter. */
   readonly timeoutMs: number;
+  /** What earlier steps have left of that timeout. Default: all of it. */
+  readonly leftMs?: number;
   readonly connect: Connect;
   readonly clock: ClientClock;
 }
@@ -27,6 +31,11 @@ export interface DiscoveryOptions {
 export interface Discovery {
   readonly view: ClusterView;
   readonly connection: KvConnection;
+}
+
+/** The connection is made from this region. */
+export interface LocatedDiscovery extends Discovery {
+  readonly clientRegion: Region | null;
 }
 
 /** The responses of one history, in their order of arrival. */
@@ -43,14 +52,23 @@ interface FoundHistory {
  * @throws KvorumError history_mismatch — several histories have a leader
  * @throws KvorumError no_leader — there are several histories, and none had a leader within the timeout
  */
-export async function discoverCluster(options: DiscoveryOptions): Promise<Discovery> {
-  const { clientRegion, timeoutMs, connect, clock } = options;
-  const deadlineAtMs = clock.nowMs() + timeoutMs;
+export async function discoverCluster(options: DiscoveryOptions): Promise<LocatedDiscovery> {
+  const { timeoutMs, leftMs = timeoutMs, connect, clock } = options;
+  let { clientRegion } = options;
+  const deadlineAtMs = clock.nowMs() + leftMs;
   const connections = new Map<string, KvConnection>();
   const ask = async (address: string): Promise<Discovery> => {
-    const connection = connections.get(address) ?? connect({ address, clientRegion });
+    // A getter, so that the connection takes an inferred region too. Connecting again would cost each such client a handshake.
+    const connection =
+      connections.get(address) ??
+      connect({
+        address,
+        get clientRegion() {
+          return clientRegion;
+        },
+      });
     connections.set(address, connection);
-    return { connection, view: await connection.discover(timeoutMs) };
+    return { connection, view: await connection.discover(leftMs) };
   };
   try {
     for (;;) {
@@ -58,8 +76,10 @@ export async function discoverCluster(options: DiscoveryOptions): Promise<Discov
       const isLastAttempt = clock.nowMs() + RECHECK_SOON_MS >= deadlineAtMs;
       const chosen = choose(responses, options, isLastAttempt);
       if (chosen !== undefined) {
-        connections.delete(chosen.connection.address);
-        return chosen;
+        const { view, connection } = chosen;
+        clientRegion ??= options.infersRegion ? regionOfSeeds(view, responses, options) : null;
+        connections.delete(connection.address);
+        return { view, connection, clientRegion };
       }
       await new Promise<void>((resolve) => clock.callAfter(RECHECK_SOON_MS, resolve));
     }
@@ -68,6 +88,23 @@ export async function discoverCluster(options: DiscoveryOptions): Promise<Discov
       connection.close();
     }
   }
+}
+
+/** Null if they are in several regions or in the primary, or if the region of one is unknown. */
+function regionOfSeeds(
+  view: ClusterView,
+  responses: readonly Discovery[],
+  { seeds, addresses }: DiscoveryOptions,
+): Region | null {
+  const [first, ...others] = seeds.map((seed) => {
+    const answeredBy = responses.find(({ connection }) => connection.address === seed)?.view.answeredBy;
+    return view.datacenters.find(({ datacenter, grpc }) =>
+      answeredBy === undefined ? (addresses.get(datacenter) ?? grpc) === seed : datacenter === answeredBy,
+    )?.region;
+  });
+  return first !== undefined && first !== view.primaryRegion && others.every((region) => region === first)
+    ? first
+    : null;
 }
 
 /** At least one response, in order of arrival. */

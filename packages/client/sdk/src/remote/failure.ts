@@ -34,6 +34,10 @@ export function leavesOutcomeUnknown(code: ErrorCode): boolean {
   return OUTCOME_UNKNOWN_CODES.has(code);
 }
 
+export function mayBeApplied(pending: PendingOperation): boolean {
+  return changesData(pending.operation) && (pending.outcomeUnknown || pending.session !== null);
+}
+
 /**
  * The outcome of an operation that is abandoned because of `why`. A write that may have been applied is always
  * `outcome_unknown`. A timeout is reported by its cause if the client knows it: `unreachable` while no datacenter
@@ -54,7 +58,7 @@ export function abandonedOutcome(
     ...(tried === "" ? [] : [`tried ${tried}`]),
     ...(why.passedOver === "" ? [] : [`passed over ${why.passedOver}`]),
   ].join("; ");
-  if (changesData(pending.operation) && (pending.outcomeUnknown || pending.session !== null)) {
+  if (mayBeApplied(pending)) {
     return failedOutcome("outcome_unknown", message);
   }
   if (why.code === "closed") {

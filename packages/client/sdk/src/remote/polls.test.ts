@@ -181,6 +181,38 @@ test("listenQueue: takes from the leader, and continues with the next leader whe
   await listening;
 });
 
+test("listenQueue: the take of a cancelled listener leases no later message, although its client stays connected", async () => {
+  const cluster = createLedFromAmerica();
+  const kv = await openMeasured(cluster);
+  const watched = follow(kv, "strong");
+  const stopped = new AbortController();
+  void kv.listenQueue(() => expect.unreachable(), stopped);
+  await vi.advanceTimersByTimeAsync(1_000);
+  stopped.abort();
+  const seen: unknown[] = [];
+  void kv.listenQueue((message) => void seen.push(message));
+  await vi.advanceTimersByTimeAsync(1_000);
+  await passing(kv.enqueue("at once"));
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(seen).toEqual(["at once"]);
+  kv.close();
+  await watched.ended;
+});
+
+test("signal: a commit that was not sent throws the reason, not outcome_unknown", async () => {
+  const cluster = createLedFromAmerica();
+  const kv = await openMeasured(cluster);
+  for (const { datacenter } of cluster.datacenters) {
+    cluster.kill(datacenter);
+  }
+  await errorOf(kv.get(["a"]));
+  const request = new AbortController();
+  const write = kv.set(["a"], 1, request);
+  request.abort();
+  await expect(write).rejects.toMatchObject({ name: "AbortError" });
+  kv.close();
+});
+
 test("listenQueue: a message whose delivery was lost in transit is redelivered", async () => {
   const cluster = createThreeRegions();
   const kv = await openMeasured(cluster);

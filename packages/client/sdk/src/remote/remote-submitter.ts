@@ -36,7 +36,7 @@ import type { CancelTimer, ClientClock } from "./client-clock.ts";
 import type { ClientLifecycle } from "./client-lifecycle.ts";
 import { CommitSequence } from "./commit-sequence.ts";
 import { CommitWindow } from "./commit-window.ts";
-import { abandonedOutcome, leavesOutcomeUnknown } from "./failure.ts";
+import { abandonedOutcome, leavesOutcomeUnknown, mayBeApplied } from "./failure.ts";
 import { OperationQueue } from "./operation-queue.ts";
 import { changesData, nameOfOperation, PendingOperation } from "./pending-operation.ts";
 import { pause } from "./polling.ts";
@@ -129,6 +129,9 @@ export class RemoteSubmitter implements Submitter {
     }
     const callOff = (): void => {
       if (pending.status !== "settled") {
+        if (report !== undefined) {
+          report.isNotApplied = !mayBeApplied(pending);
+        }
         this.#giveUp(pending, "closed", "was cancelled");
       }
     };

@@ -66,9 +66,13 @@ export class DatacenterRouter {
 
   /** @throws KvorumError unreachable — no datacenter is found able to serve within the timeout; and as discoverCluster */
   static async open(options: RouterOptions): Promise<DatacenterRouter> {
-    const deadlineAtMs = options.clock.nowMs() + options.timeoutMs;
+    const deadlineAtMs = options.clock.nowMs() + (options.leftMs ?? options.timeoutMs);
     const discovery = await discoverCluster(options);
-    const router = new DatacenterRouter(options, discovery.view, discovery);
+    const router = new DatacenterRouter(
+      { ...options, clientRegion: discovery.clientRegion },
+      discovery.view,
+      discovery,
+    );
     await router.#measureFirst(deadlineAtMs);
     if (router.nearest === null) {
       const reasons = describeReasons(router.#datacenters, reasonOfUnreachable);

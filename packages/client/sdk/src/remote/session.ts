@@ -11,8 +11,10 @@ import { type DatacenterId, KvorumError, recreated } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { OutcomeItem, SessionStream } from "@kvorum/protocol";
 import {
+  LATE_MS,
   LIVENESS_TIMEOUT_MS,
   OUTCOMES_PER_PART_MIN,
+  POLLS_MAX,
   SESSION_SILENT_MS,
   SESSION_STUCK_MS,
   SPLIT_SHARE_MIN,
@@ -62,6 +64,9 @@ export class Session {
   /** Operations have timed out since then, so the silence keeps counting while nothing is in flight. */
   #hasOverdueResponses = false;
   #liveness: Liveness = { status: "unknown" };
+  #cancelledWatches = 0;
+  /** Set once the stream must be replaced, because it has cancelled long polls. */
+  #replaceByMs: number | undefined;
 
   constructor(options: {
     readonly target: RemoteDatacenter;
@@ -105,6 +110,12 @@ export class Session {
   forget(pending: PendingOperation, { overdue }: { readonly overdue: boolean }): void {
     this.#hasOverdueResponses ||= overdue;
     this.#drop(pending);
+    // Only the end of the stream cancels a long poll at the node. A take would lease messages that no listener receives, and watches
+    // would add up to the node's limit.
+    if (pending.poll && !overdue && (pending.operation.kind === "queue" || ++this.#cancelledWatches >= POLLS_MAX)) {
+      this.#replaceByMs ??= this.#clock.nowMs() + LATE_MS;
+      void Promise.resolve().then(() => this.#replaceIfDue());
+    }
   }
 
   /**
@@ -112,6 +123,7 @@ export class Session {
    * fails, or if the node is alive but the stream has owed a response for too long.
    */
   checkLiveness(): void {
+    this.#replaceIfDue();
     this.#unanswered = recreated(this.#unanswered);
     if (this.#ended || this.#unanswered.size === 0 || this.#liveness.status === "asked") {
       return;
@@ -148,6 +160,13 @@ export class Session {
   close(): void {
     this.#ended = true;
     this.#stream.close();
+  }
+
+  /** Waits briefly for the operations in flight, which would otherwise be retried. */
+  #replaceIfDue(): void {
+    if (this.#replaceByMs !== undefined && (this.#unansweredSoon === 0 || this.#clock.nowMs() >= this.#replaceByMs)) {
+      this.end(new KvorumError("closed", "the stream was replaced to cancel a long poll"), { reachable: true });
+    }
   }
 
   /** A message on the stream in the meantime invalidates the ping's result. */

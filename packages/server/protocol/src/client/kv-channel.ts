@@ -16,19 +16,19 @@ const EMPTY_REQUEST = new Uint8Array(0);
 export class KvChannel {
   readonly address: string;
   readonly #secureContext: SecureContext | null;
+  /** Its region is read at each call: discovery may infer it from its first response. */
+  readonly #options: KvConnectionOptions;
   readonly #metadata: Readonly<Record<string, string>>;
   readonly #calls = new OpenCalls();
   #connection: Http2Connection | null = null;
   #isProxied = false;
 
   /** @throws KvorumError invalid_argument — a certificate or key that cannot be used */
-  constructor({ address, clientRegion }: KvConnectionOptions, { accessToken, tls }: ClientAccess) {
-    this.address = address;
+  constructor(options: KvConnectionOptions, { accessToken, tls }: ClientAccess) {
+    this.address = options.address;
+    this.#options = options;
     this.#secureContext = tls === undefined ? null : secureContextOf(tls);
-    this.#metadata = {
-      ...(clientRegion === null ? {} : { [CLIENT_REGION_KEY]: clientRegion }),
-      ...(accessToken === undefined ? {} : { [AUTHORIZATION_KEY]: `Bearer ${accessToken}` }),
-    };
+    this.#metadata = accessToken === undefined ? {} : { [AUTHORIZATION_KEY]: `Bearer ${accessToken}` };
   }
 
   /** Whether the latest unary response came through a proxy that speaks HTTP/2 itself. The SDK pings a node before it opens a session. */
@@ -44,8 +44,10 @@ export class KvChannel {
     if (!this.#connection?.acceptsCalls) {
       this.#connection = new Http2Connection(this.address, this.#secureContext);
     }
+    const { clientRegion } = this.#options;
     const headers = {
       ":path": `/kvorum.v1.Kv/${method}`,
+      ...(clientRegion !== null && { [CLIENT_REGION_KEY]: clientRegion }),
       ...this.#metadata,
       ...(method === "Session" && { [SESSION_PINGS_KEY]: "1" }),
       ...(history && { [CLIENT_HISTORY_KEY]: history }),
