@@ -57,11 +57,11 @@ async function status(context: CliContext, options: StatusOptions): Promise<Comm
   const kvConnect = kvConnectUrlsOf(record, situation.status.leader);
   const isCompose = record.site instanceof ComposeSite;
   const needsMapping = isCompose && (await advertisesOtherAddresses(record, situation.status));
-  const rows = record.topology.regions.map(({ region }) => [
-    region,
-    needsMapping ? mappedTargetOf(record, region) : addressIn(record, region, situation.status),
-    kvConnect[region]?.url ?? "",
-  ]);
+  const targets = record.topology.regions.map(({ region }) => {
+    const target = needsMapping ? mappedTargetOf(record, region) : addressIn(record, region, situation.status);
+    return { region, target, url: urlOf(target, region) };
+  });
+  const rows = targets.map(({ region, url }) => [region, url, kvConnect[region]?.url ?? ""]);
   // `kvorum up` prints these URLs, and Compose does not.
   const notes = [isCompose ? eventualNote(record, kvConnect) : "", needsMapping ? MAPPING_NOTE : ""].join("");
   const { paint } = context;
@@ -74,7 +74,8 @@ async function status(context: CliContext, options: StatusOptions): Promise<Comm
       ...statusDocument(situation),
       accessToken: record.accessToken,
       kvConnect,
-      openKv: Object.fromEntries(rows.map(([region, target]) => [region, target])),
+      openKv: Object.fromEntries(targets.map(({ region, target }) => [region, target])),
+      urls: Object.fromEntries(targets.map(({ region, url }) => [region, url])),
       addresses: Object.fromEntries(addresses),
     },
     text: `${formatStatus(situation, paint)}\n${formatTable(COLUMNS, rows, paint)}\n${notes}${paint.faint(nameOfCluster(record))}\n`,
@@ -100,6 +101,11 @@ function addressIn(record: ClusterRecord, region: string, { datacenters }: Clust
   const responding = datacenters.find((it) => it.region === region && it.node !== null);
   const [node] = datacentersAt(record, responding?.datacenter ?? region);
   return node === undefined ? "" : `${speaksTls(node) ? "kvorums://" : ""}${grpcAddressOf(node)}`;
+}
+
+/** What KVORUM_KV_PATH needs for a client in `region`. An address that is mapped, or has a scheme, stays as it is. */
+function urlOf(target: string, region: string): string {
+  return target === "" ? "" : `${/=|:\/\//.test(target) ? "" : "kvorum://"}${target}?region=${region}`;
 }
 
 function eventualNote({ topology }: ClusterRecord, urls: KvConnectUrls): string {
