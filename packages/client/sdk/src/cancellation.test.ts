@@ -1,6 +1,7 @@
 // The `signal` of reads, writes, lists, watches and listeners.
 import { getEventListeners } from "node:events";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { pause } from "./remote/polling.ts";
 import { MemorySubmitter } from "./testing/memory-submitter.ts";
 import { openMemoryKv } from "./testing/open-memory-kv.ts";
 
@@ -67,7 +68,7 @@ test("signal: a listener takes no more messages, and resolves when its running j
   const events: unknown[] = [];
   const worker = new AbortController();
   const handle = async (message: unknown): Promise<void> => {
-    await new Promise((resolve) => setTimeout(resolve, 10_000));
+    await pause(10_000, new AbortController().signal);
     events.push(message);
   };
   await kv.enqueue("running");

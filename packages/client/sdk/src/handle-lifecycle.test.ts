@@ -2,6 +2,7 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { BadResource } from "./deno-errors.ts";
 import type { Kv } from "./kv.ts";
+import { pause } from "./remote/polling.ts";
 import { MemorySubmitter } from "./testing/memory-submitter.ts";
 import { openMemoryKv } from "./testing/open-memory-kv.ts";
 
@@ -13,7 +14,7 @@ function openSlowKv(delayMs = 100) {
   const { kv, submitter } = openMemoryKv();
   const submit = submitter.submit.bind(submitter);
   vi.spyOn(submitter, "submit").mockImplementation(async (operation, signal) => {
-    await new Promise((resolve) => setTimeout(resolve, delayMs));
+    await pause(delayMs, new AbortController().signal);
     return await submit(operation, signal);
   });
   const close = vi.spyOn(submitter, "close");
@@ -68,7 +69,7 @@ test.each(["client", "session"])(
     await other.enqueue("running");
     const listening = (owner === "client" ? kv : kv.session()).listenQueue(async (message) => {
       seen.push(message);
-      await new Promise((resolve) => setTimeout(resolve, 20_000));
+      await pause(20_000, new AbortController().signal);
       await kv.session().set(["done"], true);
     });
     const emissions = Array.fromAsync(kv.watch([["other"]]));
@@ -114,7 +115,7 @@ test("closeGracefully: a given deadline abandons calls too, and so does close()"
 test.each(["close", "closeAfterCalls"] as const)("%s: abandons a running job at once, as Deno does", async (method) => {
   const { kv, other } = openSlowKv();
   await other.enqueue("running");
-  const listening = kv.listenQueue(() => new Promise((resolve) => setTimeout(resolve, 2_000)));
+  const listening = kv.listenQueue(() => pause(2_000, new AbortController().signal));
   await vi.advanceTimersByTimeAsync(1_000);
   kv[method]();
   await expect(kv.get(["a"])).rejects.toThrow(BadResource);
