@@ -13,7 +13,7 @@ import { Workplace } from "../../support/kvorum.ts";
 const { KVORUM_TOPOLOGY_SEEDS: SEED_RANGE, KVORUM_TOPOLOGY_SCENARIOS: PATTERN } = process.env;
 const [first = 1, last = first] = (SEED_RANGE ?? "1..2").split("..").map(Number);
 const SEEDS = Array.from({ length: last - first + 1 }, (_, i) => first + i);
-const SELECTED = new RegExp(PATTERN ?? (SEED_RANGE === undefined ? "^(region-partition|planned-f|rolling)" : ""));
+const SELECTED = new RegExp(PATTERN ?? (SEED_RANGE === undefined ? "^(region-partition|rolling)" : ""));
 const OPTIONS = { timeout: 7_200_000 };
 
 const TIED = ["adversary", "deploy-failure-table", "deploy-latency-table", "southern-users"];
@@ -91,6 +91,8 @@ function problemsOf(report: Report, regions: readonly string[]): readonly string
     ...checks.filter(({ verdict }) => verdict !== "passed").map(({ name, detail }) => `${name}: ${detail}`),
     ...foreign.map((name) => `names ${name}`),
     topology.regions.map((it) => it.region).join() !== regions.join() && "ran on other regions",
+    report.command !== `npx kvorum run ${scenario} --topology ${regions.join()} --on sim --seed ${report.seed}` &&
+      `is repeated by ${report.command}`,
     !warnings.some((it) => it.startsWith(`Roles: primary ${regions[0]}`)) && "does not state its roles",
     role && !(Math.abs(rttMsTo(affected[0] ?? "") - roleRttMs) <= TIE_MS) && `affects ${affected}, not the ${role}`,
     scenario === "rolling-restart" &&

@@ -27,10 +27,10 @@ workloads:
 timeline:
   # The replication link to Frankfurt is slow; the users' own connections are not.
   - at: 2s
-    fault: { kind: slow-link, a: "relay:europe-west3", b: us-east4, rttMs: 800 }
+    fault: { kind: slow-link, a: "relay:europe-west3", b: us-east4, rttMs: 400 }
     for: 8s
 expectations:
   - { metric: workload, workload: eventual-people, count: readYourWrites, above: 0 }
-  # Without the slow link, such a read misses the write by a millisecond or two.
-  - { metric: staleReads.stalenessMs, region: europe-west3, percentile: p50, above: 300 }
+  # Lag is half of the slow round trip. Without that, a read misses the write by a millisecond or two.
+  - { metric: replicationLagMs, region: europe-west3, percentile: p90, above: 195 }
   - { metric: workload, workload: session-people, count: readYourWrites, equals: 0 }
