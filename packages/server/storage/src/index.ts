@@ -11,7 +11,8 @@ export {
 export { lockForSetup } from "./directory/setup-lock.ts";
 export { RESTORING_DIRECTORY, refuseUnfinishedRestore } from "./directory/unfinished-restore.ts";
 export { diskErrorFrom } from "./disk/disk-error.ts";
-export { FLUSH_DELAY_MS_MAX, MEMORY_MARGIN_BYTES, QUICK_FLUSH_MS_MAX } from "./limits.ts";
+export { findFileId } from "./disk/file-id.ts";
+export { FLUSH_DELAY_MS_MAX, LOCK_WAIT_MS, MEMORY_MARGIN_BYTES, QUICK_FLUSH_MS_MAX } from "./limits.ts";
 export type { StateOrigin } from "./lmdb/state-directories.ts";
 export { checkFlushDelay, FlushDelay } from "./log-file/flush-delay.ts";
 export { mainProcess } from "./main-process.ts";

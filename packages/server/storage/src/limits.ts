@@ -38,6 +38,8 @@ export const JOINED_MS_MAX = 250;
 export const JOINED_STORES_MAX = 4;
 /** Row bytes that trigger an immediate commit: a few thousand small rows, each of which may pin a page in memory. */
 export const JOINED_BYTES_MAX: number = 256 * 1024;
+/** Bytes of changed rows that the embedded store of a worker thread keeps in memory. The next holder replays them within a second or two. */
+export const BUFFERED_BYTES_MAX: number = 8 * 1024 * 1024;
 /** A snapshot reads at most this many times as many rows as in its previous read, since the next rows may be much larger. */
 export const SNAPSHOT_FETCH_GROWTH = 4;
 /** Snapshots that are open at once, for replicas and backups. Each takes one of LMDB's 126 readers. */

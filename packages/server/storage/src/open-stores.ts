@@ -1,18 +1,20 @@
 // Opens a datacenter's stores in its data directory, and closes them together.
 
-import { fdatasyncSync } from "node:fs";
+import { isMainThread } from "node:worker_threads";
 import { KvorumError } from "@kvorum/base";
 import { syncDirectory } from "@kvorum/runtime/platform";
-import { type DataDirectory, openDataDirectory } from "./directory/data-directory.ts";
+import { IS_DENO_TEST } from "./deno-test.ts";
+import { type DataDirectory, type LockOptions, openDataDirectory } from "./directory/data-directory.ts";
 import type { DataIdentity } from "./directory/data-identity.ts";
 import { HistoryFile } from "./directory/history-file.ts";
 import { DirectoryCapacity } from "./disk/directory-capacity.ts";
 import { diskErrorFrom } from "./disk/disk-error.ts";
 import { volumeOf } from "./disk/volume.ts";
 import { LmdbBranchStore } from "./lmdb/branch-store.ts";
+import { BufferedState } from "./lmdb/buffered-state.ts";
 import type { StateOrigin } from "./lmdb/state-directories.ts";
 import { LmdbStateStore } from "./lmdb/state-store.ts";
-import { createQuickFlush, type Flush, flushOnThread } from "./log-file/flush.ts";
+import { createQuickFlush, type Flush, flushOnLoop, flushOnThread } from "./log-file/flush.ts";
 import { FlushDelay } from "./log-file/flush-delay.ts";
 import type { FileLogStore } from "./log-file/log-store.ts";
 import { openLog } from "./log-file/open-log.ts";
@@ -28,6 +30,7 @@ export interface LmdbStoresOptions {
   readonly sharesProcess?: boolean;
   /** Makes the log's flushes slow on request. Closing the stores removes its delay. */
   readonly flushDelay?: FlushDelay;
+  readonly lock?: LockOptions;
 }
 
 export interface LmdbStores extends Stores {
@@ -54,10 +57,13 @@ export interface LmdbStores extends Stores {
  * @throws KvorumError disk_full, disk_failed — an operating system error
  */
 export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbStores> {
-  const directory = await openDataDirectory(options.directory, options.identity);
+  const directory = await openDataDirectory(options.directory, options.identity, options.lock);
   const opened = new AsyncDisposableStack();
   try {
     let chosenFlush = options.sharesProcess ? flushOnThread : createQuickFlush({ hasPeers: options.isAlone !== true });
+    if (options.isAlone === true && IS_DENO_TEST) {
+      chosenFlush = flushOnLoop;
+    }
     const { flushDelay = new FlushDelay() } = options;
     let onFlushed = (): void => undefined;
     const onLogFlushed = (listener: () => void): void => {
@@ -66,7 +72,7 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
     const flush: Flush = (descriptor) => flushDelay.before(() => chosenFlush(descriptor)).then(onFlushed);
     const onClosing = (): void => {
       flushDelay.remove();
-      chosenFlush = async (descriptor) => fdatasyncSync(descriptor);
+      chosenFlush = flushOnLoop;
     };
     const capacity = new DirectoryCapacity(volumeOf(options.directory));
     const log = opened.adopt(
@@ -79,8 +85,9 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
     );
     // Before the state gets a file (data-directory.ts).
     await syncDirectory(directory.logDirectory);
-    const state = opened.adopt(await LmdbStateStore.open(directory.state, capacity), (store) => store.close());
+    const stored = opened.adopt(await LmdbStateStore.open(directory.state, capacity), (store) => store.close());
     directory.state.trackStateFile();
+    const state = options.isAlone === true && !isMainThread ? new BufferedState(stored) : stored;
     const branches = opened.adopt(await LmdbBranchStore.open(directory.branchDirectory, capacity), (store) =>
       store.close(),
     );
@@ -95,7 +102,7 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
 
 interface OpenStores {
   readonly log: FileLogStore;
-  readonly state: LmdbStateStore;
+  readonly state: LmdbStateStore | BufferedState;
   readonly branches: LmdbBranchStore;
   readonly history: HistoryFile;
 }

@@ -3,7 +3,7 @@
 //   identity.json   the owning cluster and datacenter, written once, before anything else
 //   history         the id of the data's history, and whether the cluster is provisional (history-file.ts)
 //   lock            the process that has it open (directory-lock.ts)
-//   log/files/      the log (log-file/); beside it holder/, the lock (kernel-lock.ts), and newest-N (open-log.ts)
+//   log/files/      the log (log-file/); beside it holder/, the lock (kernel-lock.ts) and an embedded store's address, and newest-N (open-log.ts)
 //   state.json …    the state and its checkpoint (state-directories.ts)
 //   ballast         space reserved for a full disk (disk/ballast.ts)
 //   protection-exemption   only in a directory of release 32358b2 (protection-exemption.ts)
@@ -45,6 +45,15 @@ export interface DataDirectory {
   distrust(): void;
 }
 
+export interface LockOptions {
+  /** How long to wait for another holder to end, in ms. Default: LOCK_WAIT_MS. */
+  readonly waitMs?: number | undefined;
+  /** A missing directory is not created. */
+  readonly mustExist?: boolean;
+  /** Called before any data is read or written. If it throws, the lock is released. */
+  readonly onLocked?: (isLockHeld: () => boolean) => void;
+}
+
 /**
  * Creates the directory if needed, verifies its owner, and locks it.
  * @throws KvorumError data_mismatch — it belongs to another cluster or datacenter, or has an unknown format
@@ -52,9 +61,15 @@ export interface DataDirectory {
  * @throws KvorumError data_locked — another live process has it open, in this container or another one
  * @throws KvorumError disk_full, disk_failed — it cannot be created, read or written
  */
-export async function openDataDirectory(directory: string, identity: DataIdentity): Promise<DataDirectory> {
+export async function openDataDirectory(
+  directory: string,
+  identity: DataIdentity,
+  { waitMs, mustExist = false, onLocked }: LockOptions = {},
+): Promise<DataDirectory> {
   try {
-    await mkdir(directory, { recursive: true });
+    if (!mustExist) {
+      await mkdir(directory, { recursive: true });
+    }
     await access(directory, constants.R_OK | constants.W_OK | constants.X_OK).catch(async (denial: unknown) =>
       // Deno only compares the mode with the owner, and so refuses root. A real write decides there.
       "deno" in process.versions ? await rmdir(await mkdtemp(join(directory, "probe-"))) : Promise.reject(denial),
@@ -63,8 +78,9 @@ export async function openDataDirectory(directory: string, identity: DataIdentit
     if (diskSpaceOf(directory).freeBytes < BALLAST_STEP_BYTES / 2) {
       new Ballast(directory).release(BALLAST_STEP_BYTES);
     }
-    const lock = await acquireDirectoryLock(directory);
+    const lock = await acquireDirectoryLock(directory, waitMs);
     try {
+      onLocked?.(lock.isHeld);
       return await prepareDirectory(directory, identity, lock);
     } catch (error) {
       releaseAfter(lock.restoreRecord, lock);

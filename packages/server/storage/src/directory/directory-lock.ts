@@ -32,12 +32,14 @@ export interface DirectoryLock {
 interface LockMark extends ProcessIdentity {
   /** The directory that the process locked, since the file is copied with it. Absent in the marks of 2dd0e12 and earlier. */
   readonly directoryId?: string | undefined;
+  /** Absent in the marks of 0.8.0 and earlier, whose embedded stores serve no other process. */
+  readonly canShare?: true;
 }
 
-/** Waits up to LOCK_WAIT_MS for the holder to end. @throws KvorumError data_locked */
-export async function acquireDirectoryLock(directory: string): Promise<DirectoryLock> {
+/** Waits up to `waitMs` for the holder to end. @throws KvorumError data_locked */
+export async function acquireDirectoryLock(directory: string, waitMs = LOCK_WAIT_MS): Promise<DirectoryLock> {
   const path = join(directory, "lock");
-  const lock = await waitForKernelLock(directory, path);
+  const lock = await waitForKernelLock(directory, path, waitMs);
   // Read after the attempt: the previous holder may have ended, or a contender may have won, in the meantime.
   const abandonedBy = await readMark(path);
   if (lock === null) {
@@ -50,7 +52,7 @@ export async function acquireDirectoryLock(directory: string): Promise<Directory
     }
   };
   try {
-    record({ ...ownProcessIdentity(), hasKernelLock: true, directoryId: findFileId(directory) });
+    record({ ...ownProcessIdentity(), hasKernelLock: true, canShare: true, directoryId: findFileId(directory) });
   } catch (error) {
     release();
     throw error;
@@ -78,8 +80,12 @@ export async function assertNotLocked(directory: string): Promise<void> {
   }
 }
 
-async function waitForKernelLock(directory: string, markPath: string): ReturnType<typeof tryKernelLock> {
-  const deadlineMs = realTime.nowMs() + LOCK_WAIT_MS;
+async function waitForKernelLock(
+  directory: string,
+  markPath: string,
+  waitMs: number,
+): ReturnType<typeof tryKernelLock> {
+  const deadlineMs = realTime.nowMs() + waitMs;
   for (;;) {
     const mark = await readMark(markPath);
     const lock = mark !== undefined && isCertainlyHeld(directory, mark) ? null : await tryKernelLock(directory);
@@ -157,13 +163,16 @@ function isMark(fields: unknown): fields is LockMark {
   );
 }
 
-function lockedBy(path: string, mark: ProcessIdentity | undefined): KvorumError {
+function lockedBy(path: string, mark: LockMark | undefined): KvorumError {
+  const isEarlierRelease = mark !== undefined && mark.pid !== NO_PROCESS && mark.canShare !== true;
+  const release = isEarlierRelease ? { isEarlierRelease } : {};
   return mark !== undefined && isRunning(mark)
     ? new KvorumError("data_locked", `${path} is held by the running process ${mark.pid}`, {
-        details: { pid: mark.pid },
+        details: { pid: mark.pid, ...release },
         remedy: "stop that process, or use another directory",
       })
     : new KvorumError("data_locked", `${path} is held by a process of another container`, {
+        details: release,
         remedy: "stop that container, or use another directory",
       });
 }

@@ -6,7 +6,7 @@
 import { existsSync } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { KvorumError } from "@kvorum/base";
+import { codeOf, KvorumError } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
 import { trackFile } from "../disk/file-id.ts";
 import { LOCK_ATTEMPTS_MAX, LOCK_BACKOFF_MS_MAX } from "../limits.ts";
@@ -27,7 +27,10 @@ export interface KernelLock {
 /** @returns null if another process or thread holds it */
 export async function tryKernelLock(dataDirectory: string): Promise<KernelLock | null> {
   const directory = lockDirectoryIn(dataDirectory);
-  await mkdir(directory, { recursive: true });
+  // One level at a time, so that a data directory that was just deleted is not created again.
+  for (const path of existsSync(directory) ? [] : [dirname(directory), directory]) {
+    await mkdir(path).catch((error: unknown) => codeOf(error) === "EEXIST" || Promise.reject(error));
+  }
   const descriptorLock = tryDescriptorLock(dirname(directory));
   if (descriptorLock === null) {
     return null;

@@ -1,6 +1,8 @@
 // Opens and closes an LMDB environment with the settings that all stores share.
 import { join } from "node:path";
+import { realTime } from "@kvorum/runtime";
 import type { RootDatabase } from "lmdb";
+import { IS_DENO_TEST } from "../deno-test.ts";
 import { diskErrorFrom } from "../disk/disk-error.ts";
 import { PAGE_SIZE_BYTES } from "../limits.ts";
 import { checkDataFile } from "./data-file.ts";
@@ -40,6 +42,19 @@ export function openEnvironment(options: EnvironmentOptions): BinaryDatabase {
     });
   } catch (error) {
     throw diskErrorFrom(error, { attempt: "open LMDB", directory: options.directory });
+  }
+}
+
+/** lmdb-js ends its shared read transaction with the global setTimeout. Under `deno test` it gets one that the leak check ignores. */
+export function prepareRead(environment: BinaryDatabase): void {
+  if (IS_DENO_TEST) {
+    const { setTimeout } = globalThis;
+    globalThis.setTimeout = realTime.setTimeout;
+    try {
+      Reflect.get(environment, "ensureReadTxn").call(environment);
+    } finally {
+      globalThis.setTimeout = setTimeout;
+    }
   }
 }
 

@@ -18,7 +18,7 @@ import { TABLES } from "../snapshot-rows.ts";
 import { BatchedCommits } from "./batched-commits.ts";
 import { copyDataFile } from "./copy-data-file.ts";
 import { DATA_FILE } from "./data-file.ts";
-import { type BinaryDatabase, closeEnvironment, openEnvironment } from "./environment.ts";
+import { type BinaryDatabase, closeEnvironment, openEnvironment, prepareRead } from "./environment.ts";
 import { PreallocatedPages } from "./preallocated-pages.ts";
 import { verifiedValue, withRowChecksum } from "./row-checksum.ts";
 import { markCorrupt } from "./state-directories.ts";
@@ -69,7 +69,7 @@ export class StateEnvironment {
   readonly #onCorrupt: StateEnvironmentOptions["onCorrupt"];
   readonly #assertHeld: AssertHeld | undefined;
   readonly #environment: BinaryDatabase;
-  readonly #tables: Tables;
+  readonly #openTables: Tables;
   readonly #spare: PreallocatedPages;
   readonly #commits: BatchedCommits;
   readonly #background = new BackgroundFlush(() => syncFile(join(this.directory, DATA_FILE)));
@@ -87,7 +87,7 @@ export class StateEnvironment {
     this.#assertHeld = assertHeld;
     this.#environment = environment;
     this.hasChecksums = !hasTable(environment, "meta");
-    this.#tables = openTables(environment, this.hasChecksums ? CHECKSUMMED_SUFFIX : "");
+    this.#openTables = openTables(environment, this.hasChecksums ? CHECKSUMMED_SUFFIX : "");
     this.#spare = new PreallocatedPages(environment, directory, capacity, assertHeld);
     this.#commits = new BatchedCommits(environment, this.#spare, (bytes) => {
       this.#background.wrote(bytes);
@@ -113,6 +113,11 @@ export class StateEnvironment {
       const failure = diskErrorFrom(error, { attempt: "open the state", directory: options.directory });
       throw failure.code === "data_corrupt" ? corruptionIn(options.directory, failure.message) : failure;
     }
+  }
+
+  get #tables(): Tables {
+    prepareRead(this.#environment);
+    return this.#openTables;
   }
 
   /** The last commit failed for lack of space (batched-commits.ts). */

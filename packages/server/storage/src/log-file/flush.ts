@@ -9,6 +9,8 @@ export type Flush = (descriptor: number) => Promise<void>;
 /** The event loop keeps running, so a datacenter sends appends and responds to heartbeats however slow its disk is. */
 export const flushOnThread: Flush = promisify(fdatasync);
 
+export const flushOnLoop: Flush = async (descriptor) => fdatasyncSync(descriptor);
+
 /** A flush runs on the event loop while the disk is fast. From the first slow one they run on a thread, until it is fast again. */
 export class FlushPlacement {
   #onLoopFromMs = Number.NEGATIVE_INFINITY;
