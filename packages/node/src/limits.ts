@@ -83,8 +83,6 @@ export const FILE_DESCRIPTORS_RESERVED = 256;
 /** A node exits if its state is corrupt again within this many ms of the start of a repair. */
 export const REPAIR_INTERVAL_MS_MIN = 60_000;
 
-/** Backups that a node serves at once: half of its store's snapshots, so that replicas can always get one. */
-export const BACKUPS_MAX = 8;
 /** How often an archiver's position is saved, in ms. After a restart the node keeps this much more log. */
 export const ARCHIVE_SAVE_INTERVAL_MS = 10_000;
 /** Destinations whose status a node keeps: far more than a cluster has. */

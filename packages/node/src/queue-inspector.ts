@@ -4,8 +4,8 @@ import { KvorumError } from "@kvorum/base";
 import { QUEUE_INSPECT_MESSAGES_MAX, type QueueContents, scanQueue, validateDatabaseName } from "@kvorum/kv";
 import type { QueueInspection, QueueQuery } from "@kvorum/protocol";
 import type { Replica, StateStore } from "@kvorum/replica";
+import { assertStateReadable } from "@kvorum/transport";
 import { QUEUE_SCANS_MAX } from "./limits.ts";
-import { assertStateReadable } from "./state-reading.ts";
 
 export interface QueueInspectorOptions {
   readonly replica: Pick<Replica, "status">;

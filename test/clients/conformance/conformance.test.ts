@@ -9,7 +9,7 @@ import { CASES } from "./cases/all-cases.ts";
 import { type ConnectTarget, runInDeno, runProbes, runWithNpmClient } from "./client-processes.ts";
 import { compare } from "./compare.ts";
 import type { Observation } from "./run-cases.ts";
-import { runOnCluster, runOnEmbeddedStore } from "./sdk-backends.ts";
+import { runAsEmbeddedClient, runOnCluster, runOnEmbeddedStore } from "./sdk-backends.ts";
 
 interface LiveCluster extends ConnectTarget {
   /** The gRPC address of one datacenter. */
@@ -84,6 +84,11 @@ test.each(BACKENDS)("conformance: %s passes the suite", async (backend) => {
   console.log(`conformance: ${backend}: ${cases} cases, ${differences} of them with a difference that is allowed`);
   expect(findings).toEqual([]);
   expect(cases).toBe(CASES.filter((stated) => canRun(backend, stated)).length);
+});
+
+test("conformance: a client of an embedded store passes the suite", async () => {
+  const { cases, findings } = compare("embedded", await runAsEmbeddedClient(join(workplace.directory, "shared")));
+  expect([findings, cases]).toEqual([[], CASES.length]);
 });
 
 test("conformance: behind the hook, unusual calls return, throw and reject as on Deno's own store", async () => {

@@ -1,24 +1,17 @@
 // Generated life cycles of an embedded store, on Node and Deno, compared with Deno's own KV.
 // KVORUM_LIFE_CYCLE_SEEDS=1..300 chooses the seeds, and KVORUM_LIFE_CYCLE_CHECKOUT another built checkout.
-import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { afterAll, test } from "vitest";
 import { Workplace } from "../../support/kvorum.ts";
-import { ROOT } from "../../support/run-tool.ts";
 import { LifeCycle, type ProcessPair } from "./life-cycle.ts";
-import { DENO, STORE_PROGRAM, StoreProcess } from "./store-process.ts";
-
-const { KVORUM_LIFE_CYCLE_SEEDS = "1..10", KVORUM_LIFE_CYCLE_CHECKOUT = ROOT } = process.env;
-const [first = 1, last = first] = KVORUM_LIFE_CYCLE_SEEDS.split("..").map(Number);
-const built = pathToFileURL(join(KVORUM_LIFE_CYCLE_CHECKOUT, "packages", "kvorum", "dist")).href;
+import { BUILT, DENO, STORE_PROGRAM, StoreProcess, seedsOr } from "./store-process.ts";
 
 const createOracle = (): StoreProcess =>
   new StoreProcess(DENO, "run", "-A", "--no-config", "--unstable-kv", STORE_PROGRAM);
 const pairs: readonly ProcessPair[] = [
-  { name: "Node", kvorum: new StoreProcess(process.execPath, STORE_PROGRAM, built), deno: createOracle() },
+  { name: "Node", kvorum: new StoreProcess(process.execPath, STORE_PROGRAM, BUILT), deno: createOracle() },
   {
     name: "Deno",
-    kvorum: new StoreProcess(DENO, "run", "-A", "--no-lock", STORE_PROGRAM, built),
+    kvorum: new StoreProcess(DENO, "run", "-A", "--no-lock", STORE_PROGRAM, BUILT),
     deno: createOracle(),
   },
 ];
@@ -29,7 +22,7 @@ async function killAll(): Promise<void> {
 
 afterAll(killAll);
 
-test.for(Array.from({ length: last - first + 1 }, (_, index) => first + index))(
+test.for(seedsOr("1..10"))(
   "life cycle: seed %i gives Deno's results, or errors whose remedies work",
   async (seed, { onTestFailed }) => {
     await using workplace = new Workplace();

@@ -62,11 +62,10 @@ export class LifeCycle {
     }
   }
 
-  /** Steps that start a process or a thread, or wait for a lock, are rare because they are slow. */
+  /** Steps that start a process or a thread are rare because they are slow. */
   async #step(): Promise<unknown> {
     const name = this.#pick(NAMES);
-    const holder = this.#handlesOf(name)[0]?.pair;
-    const pair = holder !== undefined && this.#random.float() < 0.96 ? holder : this.#pick(this.#pairs);
+    const pair = this.#pick(this.#pairs);
     const handle = this.#handles.size > 0 ? this.#pick([...this.#handles]) : undefined;
     const steps: readonly (readonly [weight: number, run: (() => unknown) | undefined])[] = [
       [20, () => this.#open(pair, name)],
@@ -85,8 +84,7 @@ export class LifeCycle {
   async #open(pair: ProcessPair, name: string): Promise<Handle> {
     const id = this.trace.push(`${pair.name}: open ${name} as ${this.trace.length + 1}`);
     const command = { kind: "open", handle: id };
-    const others = this.#handlesOf(name).filter((handle) => handle.pair !== pair);
-    const reply = await this.#openWithRemedies(pair, name, command, others);
+    const reply = await this.#openWithRemedies(pair, name, command);
     expect(reply).toEqual(await pair.deno.send({ ...command, path: this.#pathOf("deno", name) }));
     const handle = { id, pair, names: [name], isStale: false };
     this.#handles.add(handle);
@@ -97,14 +95,13 @@ export class LifeCycle {
   async #runWorker(pair: ProcessPair, name: string): Promise<void> {
     const end = this.#pick(["close", "return", "terminate"]);
     const command = { kind: "worker", end, key: this.trace.push(`${pair.name}: a worker writes to ${name}; ${end}`) };
-    const reply = await this.#openWithRemedies(pair, name, command, this.#handlesOf(name));
+    const reply = await this.#openWithRemedies(pair, name, command);
     // Otherwise Deno would close its files in the background, during the next steps.
     expect(reply).toEqual(await pair.deno.send({ ...command, end: "close", path: this.#pathOf("deno", name) }));
-    this.#stores.set(name, { wasClosed: end === "close" });
+    this.#stores.set(name, { wasClosed: end === "close" && this.#handlesOf(name).length === 0 });
   }
 
-  /** @param others the handles of other threads that may hold the store */
-  async #openWithRemedies(pair: ProcessPair, name: string, command: object, others: Handle[]): Promise<Reply> {
+  async #openWithRemedies(pair: ProcessPair, name: string, command: object): Promise<Reply> {
     const path = this.#pathOf("kvorum", name);
     const send = (): Promise<Reply> => pair.kvorum.send({ ...command, api: this.#api, path });
     const omitted = this.#stores.get(name)?.omitted;
@@ -114,12 +111,6 @@ export class LifeCycle {
       expect(reply.error.message).toContain(`${name}.kvorum`);
       rmSync(`${path}.kvorum`, { recursive: true, force: true });
       cpSync(omitted, `${path}.kvorum`, { recursive: true });
-      reply = await send();
-    }
-    if (reply.error?.code === "data_locked" && others.length > 0) {
-      this.trace.push("refused: in use");
-      expect(reply.error.message).toContain("is in use by");
-      await this.#close(others);
       reply = await send();
     }
     return reply;

@@ -1,15 +1,27 @@
-// Controls a store-program.mjs. It starts on demand and serves many life cycles, because its start costs more than one of them.
+// Controls a store-program.mjs or an actor-program.mjs. It starts on demand and serves many life cycles, because its start costs more than one of them.
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
+import { pathToFileURL } from "node:url";
 import { ROOT } from "../../support/run-tool.ts";
 
 export const DENO: string = join(ROOT, "node_modules", "deno", "deno");
 export const STORE_PROGRAM: string = join(import.meta.dirname, "store-program.mjs");
 
+/** The URL of the built package under test. */
+export const BUILT: string = pathToFileURL(
+  join(process.env.KVORUM_LIFE_CYCLE_CHECKOUT ?? ROOT, "packages", "kvorum", "dist"),
+).href;
+
+export function seedsOr(defaultRange: string): readonly number[] {
+  const [first = 1, last = first] = (process.env.KVORUM_LIFE_CYCLE_SEEDS ?? defaultRange).split("..").map(Number);
+  return Array.from({ length: last - first + 1 }, (_, index) => first + index);
+}
+
 export interface Reply {
+  readonly counts?: Readonly<Record<string, number>>;
   readonly keys?: readonly number[];
   readonly error?: { readonly code?: string; readonly message: string };
 }

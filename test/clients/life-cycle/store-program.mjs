@@ -1,7 +1,8 @@
 // A process that uses stores as its standard input says, on Node or Deno: `store-program.mjs [URL of a built package]`.
-// Without a package it uses Deno's own KV. It blocks between commands, as a program does in spawnSync(), so a store cannot
-// finish anything in the background.
-import { readSync, writeSync } from "node:fs";
+// Without a package it uses Deno's own KV. While it has no handle it blocks between commands, as a program does in spawnSync(),
+// so a closed store cannot finish anything in the background. With a handle it may have clients to serve.
+import fs, { readSync, writeSync } from "node:fs";
+import { promisify } from "node:util";
 import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
 
 const built = isMainThread ? process.argv[2] : workerData.built;
@@ -44,7 +45,11 @@ const COMMANDS = {
   },
   read: async ({ handle }) => ({ keys: await read(handles.get(handle)) }),
   write: async ({ handle, key }) => ({ ok: (await handles.get(handle).set([key], true)).ok }),
-  close: ({ handle }) => handles.get(handle).close() ?? {},
+  close: ({ handle }) => {
+    handles.get(handle).close();
+    handles.delete(handle);
+    return {};
+  },
   worker: runWorker,
   exit: () => process.exit(0),
 };
@@ -55,7 +60,12 @@ function replyFrom({ code, message }) {
 
 if (isMainThread) {
   const buffer = Buffer.alloc(4096);
-  for (let length = readSync(0, buffer); length > 0; length = readSync(0, buffer)) {
+  const readLater = async () => (await promisify(fs.read)(0, buffer, 0, buffer.length, null)).bytesRead;
+  for (
+    let length = readSync(0, buffer);
+    length > 0;
+    length = handles.size === 0 ? readSync(0, buffer) : await readLater()
+  ) {
     const command = JSON.parse(buffer.toString("utf8", 0, length));
     const reply = COMMANDS[command.kind](command);
     writeSync(1, `${JSON.stringify(reply instanceof Promise ? await reply.catch(replyFrom) : reply)}\n`);

@@ -1,4 +1,4 @@
-// Embedded stores that are left open under test runners, and one that several threads need at once.
+// Embedded stores that are left open under test runners, and those that several threads or processes use at once.
 // @module-tag full
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -85,42 +85,45 @@ test("jest: each file that shares a store gets its own classes and its own fake 
   expect(await project.mustRun(...JEST, ...writeTestFiles("realms", body))).toContain("2 passed");
 });
 
-/** Runs `deno serve --parallel` until each of its two threads has printed what it read, or its error. */
-async function serve(setUp: string): Promise<readonly string[]> {
+test.for([
+  [
+    "deno",
+    [DENO, "test", "-A", "--no-check", "--parallel"],
+    "const test = (name, fn) => Deno.test({ name, fn, sanitizeOps: true, sanitizeResources: true });",
+  ],
+  ["jest", [...JEST.slice(0, -1), "--maxWorkers=2"], ""],
+  ["vitest-forks", [...VITEST.slice(0, -1), "--maxWorkers=2", "--pool=forks"], ""],
+  ["vitest-threads", [...VITEST.slice(0, -1), "--maxWorkers=2", "--pool=threads"], ""],
+] as const)("%s: files that run in parallel share a store", async ([runner, words, head]) => {
+  const name = `parallel-${runner}`;
+  const body = `${head} for (let number = 0; number < 50; number++) test("counts " + number, async () => {
+    await kv.atomic().sum(["count"], 1n).commit();
+    await kv.get(["count"]);
+  }, 60_000);`;
+  await project.mustRun("env", "DENO_JOBS=2", ...words, ...writeTestFiles(name, body));
+  expect(await readCount(name)).toBe("100");
+});
+
+test("deno serve --parallel: every thread has the same data", async () => {
+  write(
+    "server.mjs",
+    `import "kvorum/register";
+    const kv = await Deno.openKv("served.db");
+    await kv.atomic().sum(["starts"], 1n).commit();
+    for await (const [{ value }] of kv.watch([["starts"]])) if (value >= 2) break;
+    console.log("starts: " + (await kv.get(["starts"])).value);
+    export default { fetch: () => new Response() };`,
+  );
   const command = `DENO_JOBS=2 exec "${DENO}" serve --parallel -A --host 127.0.0.1 --port 0 server.mjs`;
-  const server = project.start(["sh", "-c", `${setUp}\n${command}`]);
+  const server = project.start(["sh", "-c", command]);
   onTestFinished(() => void server.kill("SIGKILL"));
   const exited = once(server, "exit");
   const reports: string[] = [];
   for await (const line of createInterface(server.stdout)) {
-    if (reports.push(JSON.parse(line.replace(/^\[serve-worker.*?\]/, ""))) === 2) {
+    if (reports.push(line.replace(/^\[serve-worker.*?\] */, "")) === 2) {
       server.kill("SIGKILL");
     }
   }
   await exited;
-  return reports.sort();
-}
-
-test("deno serve --parallel: the steps in data_locked serve the same data to every thread", async () => {
-  write(
-    "server.mjs",
-    `import "kvorum/register";
-    const report = await Deno.openKv(Deno.env.get("TARGET")).then(async (kv) => {
-      await kv.atomic().sum(["starts"], 1n).commit();
-      // One thread started on the embedded store, and two start on the node.
-      const wanted = Deno.env.get("TARGET").startsWith("http") ? 3 : 1;
-      for await (const [{ value }] of kv.watch([["starts"]])) if (value >= wanted) return "starts: " + value;
-    }, (error) => error.code + ": " + error.message);
-    console.log(JSON.stringify(report));
-    export default { fetch: () => new Response(report) };`,
-  );
-  const [refusal = "", served] = await serve(`export TARGET="Ada's app.db"`);
-  expect([refusal, served]).toEqual([expect.stringMatching(/^data_locked: .*app\.db is in use/), "starts: 1"]);
-
-  onTestFinished(async () => void (await project.run(["npx", "kvorum", "down", "--all"])));
-  const steps = refusal.split("\n").filter((line) => line.startsWith("  "));
-  const output = await project.mustRun("env", "SHELL=/bin/sh", "sh", "-ec", steps.join("\n"));
-  const variables = output.match(/export \w+=.*/g) ?? [];
-  const setUp = [...variables, 'export TARGET="$DENO_KV_DEFAULT_PATH"'].join("\n");
-  expect(await serve(setUp)).toEqual(["starts: 3", "starts: 3"]);
+  expect(reports).toEqual(["starts: 2", "starts: 2"]);
 });

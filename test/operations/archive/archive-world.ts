@@ -13,8 +13,8 @@ import type { ArchivePosition } from "@kvorum/protocol";
 import { type ReplicaSettings, restoreStores, type StateRow } from "@kvorum/replica";
 import { SimCluster, type SimDatacenter, VirtualTime } from "@kvorum/sim-cluster";
 import { createMemoryDisk, openMemoryStores } from "@kvorum/storage";
+import { readState } from "@kvorum/transport";
 import { learnersOf, topologyFrom, votersOf } from "@kvorum/wan";
-import { readState } from "../../../packages/node/src/state-reading.ts";
 
 export const NEVER = new AbortController().signal;
 export const RETENTION_MS = 70_000;

@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { openLmdbStores } from "@kvorum/storage";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { STORE_IDENTITY } from "../../../packages/client/embedded/src/store/folder-files.ts";
+import { STORE_IDENTITY } from "../../../packages/client/embedded/src/store/local-replica.ts";
 import { isAlive, type UpDocument, Workplace } from "../../support/kvorum.ts";
 
 const PRELOAD = join(import.meta.dirname, "../../support/without-proc.cjs");
@@ -77,15 +77,14 @@ test("without /proc: the state of a killed program is kept, since the machine ha
   expect(stores.stateOrigin).toBe("kept");
 });
 
-test("without /proc: of programs that open one new directory at once, exactly one gets it", async () => {
+test("without /proc: programs that open one new directory at once share it", async () => {
   await using workplace = new Workplace();
   const contenders = 4;
-  // The winner stays until all have tried.
-  const source = `const fs = await import("node:fs");
-    const outcome = await openKv("./kv").then(() => "opened", (error) => error.code);
-    fs.appendFileSync("tried", "x");
-    while (fs.readFileSync("tried").length < ${contenders}) await new Promise((resolve) => setTimeout(resolve, 20));
-    process.stdout.write(outcome);`;
+  // Each stays until it has seen the commits of all.
+  const source = `const kv = await openKv("./kv", { timeoutMs: 60_000 });
+    await kv.atomic().sum(["opened"], 1n).commit();
+    for await (const [{ value }] of kv.watch([["opened"]])) if (value.value >= ${contenders}) break;
+    process.stdout.write(String((await kv.get(["opened"])).value.value));`;
   const ends = await Promise.all(Array.from({ length: contenders }, () => runProgram(workplace.directory, source)));
-  expect(ends.map(({ stdout }) => stdout).sort()).toEqual(["data_locked", "data_locked", "data_locked", "opened"]);
+  expect(ends.map(({ stdout }) => stdout)).toEqual(["4", "4", "4", "4"]);
 });

@@ -5,8 +5,8 @@ import { Archiver, type ArchiverEvent, verifyArchive } from "@kvorum/backup";
 import { createPrng, KvorumError, mustExist } from "@kvorum/base";
 import { loadTopology } from "@kvorum/cluster";
 import { createSimCluster, type SimCluster } from "@kvorum/sim-cluster";
+import { readState } from "@kvorum/transport";
 import { expect, test } from "vitest";
-import { readState } from "../../../packages/node/src/state-reading.ts";
 import { Bank, epochOf, indexOf, readRestored } from "../../support/archived-bank.ts";
 
 const NEVER = new AbortController().signal;

@@ -4,6 +4,7 @@ import { formatLatency } from "@kvorum/base";
 import { encodeJsonValue } from "@kvorum/sdk/typed-json";
 import { formatValue, parseKeyText, parseValueText } from "@kvorum/sdk/value-text";
 import { type Command, Option } from "commander";
+import { embeddedOption, type StoreOptions, withStoreOrClient } from "../data/embedded-store.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, formatProvenance, timed, withClient } from "../frame/client.ts";
 import { reportCommit } from "../frame/commit-report.ts";
@@ -18,8 +19,8 @@ import { createExtremumCommand, createSumCommand } from "./numbers.ts";
 import { createEnqueueCommand, createListenCommand } from "./queue.ts";
 import { createWatchCommand } from "./watch.ts";
 
-type GetOptions = ClientOptions & OutputOptions & ConsistencyOptions;
-type WriteOptions = ClientOptions & OutputOptions & { readonly expireIn?: number };
+type GetOptions = ClientOptions & StoreOptions & OutputOptions & ConsistencyOptions;
+type WriteOptions = ClientOptions & StoreOptions & OutputOptions & { readonly expireIn?: number };
 
 export function createDataCommands(context: CliContext): readonly Command[] {
   return [
@@ -44,7 +45,9 @@ function createGetCommand(context: CliContext): Command {
     .argument("<key>", KEY_HELP)
     .sharedOptions("database", "region");
   return addConsistencyOptions(command)
-    .sharedOptions("timeout", "cluster", "json")
+    .sharedOptions("timeout", "cluster")
+    .addOption(embeddedOption())
+    .sharedOptions("json")
     .examples(
       `kvorum get '["user",1]'`,
       `kvorum get '["user",1]' --region asia-southeast1 --consistency eventual --json`,
@@ -59,11 +62,15 @@ function createGetCommand(context: CliContext): Command {
 async function get(context: CliContext, keyText: string, options: GetOptions): Promise<CommandReport> {
   const key = parseKeyText(keyText);
   const consistency = levelFrom(options);
-  const { entry, tookMs, bookmark } = await withClient(context, options, async (kv, call) => {
-    const session = sessionOf(kv, options);
-    const [found, durationMs] = await timed(() => session.get(key, { consistency, ...call }));
-    return { entry: found, tookMs: durationMs, bookmark: session.bookmark };
-  });
+  const { entry, tookMs, bookmark } = await withStoreOrClient(
+    context,
+    { ...options, mayCreate: false },
+    async (kv, call) => {
+      const session = sessionOf(kv, options);
+      const [found, durationMs] = await timed(() => session.get(key, { consistency, ...call }));
+      return { entry: found, tookMs: durationMs, bookmark: session.bookmark };
+    },
+  );
   const { value, versionstamp, provenance } = entry;
   const { faint } = context.paint;
   const shown = versionstamp === null ? faint("no such key") : formatValue(value);
@@ -85,6 +92,7 @@ function createSetCommand(context: CliContext): Command {
       ),
     )
     .sharedOptions(...CLIENT_OPTIONS)
+    .addOption(embeddedOption())
     .examples(
       `kvorum set '["user",1]' '{"name":"Ada"}'`,
       `kvorum set "[ 'user', 2 ]" "{ name: 'Grace', born: 1906-12-09T00:00:00.000Z }"`,
@@ -103,7 +111,7 @@ async function set(
 ): Promise<CommandReport> {
   const key = parseKeyText(keyText);
   const value = parseValueText(valueText);
-  return await withClient(context, options, (kv, call) =>
+  return await withStoreOrClient(context, { ...options, mayCreate: true }, (kv, call) =>
     reportCommit(kv, () => kv.set(key, value, { ...call, expireIn: options.expireIn })),
   );
 }

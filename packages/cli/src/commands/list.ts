@@ -3,8 +3,9 @@ import { KvorumError } from "@kvorum/base";
 import type { KvListSelector, KvProvenance } from "@kvorum/sdk";
 import { parseKeyText } from "@kvorum/sdk/value-text";
 import { type Command, Option } from "commander";
+import { embeddedOption, type StoreOptions, withStoreOrClient } from "../data/embedded-store.ts";
 import type { CliContext } from "../frame/cli-context.ts";
-import { type ClientOptions, withClient } from "../frame/client.ts";
+import type { ClientOptions } from "../frame/client.ts";
 import { EntryLines, type EntryPrinter, JsonEntries } from "../frame/entry-printer.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { addConsistencyOptions, type ConsistencyOptions, levelFrom, sessionOf } from "../input/consistency-options.ts";
@@ -12,6 +13,7 @@ import { CliCommand, integerBetween } from "../input/options.ts";
 import { LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX } from "../limits.ts";
 
 type ListOptions = ClientOptions &
+  StoreOptions &
   OutputOptions &
   ConsistencyOptions & {
     readonly start?: string;
@@ -36,7 +38,9 @@ export function createListCommand(context: CliContext): Command {
     .option("--reverse", "list in descending key order")
     .sharedOptions("database", "region");
   return addConsistencyOptions(command)
-    .sharedOptions("timeout", "cluster", "json")
+    .sharedOptions("timeout", "cluster")
+    .addOption(embeddedOption())
+    .sharedOptions("json")
     .examples(
       `kvorum list '["user"]' --limit 10`,
       `kvorum list --start '["user",1]' --end '["user",100]' --reverse --json`,
@@ -59,7 +63,7 @@ async function list(
   const selector = selectorFrom(prefixText, options);
   const consistency = levelFrom(options);
   const { stdout } = context;
-  await withClient(context, options, async (kv, call) => {
+  await withStoreOrClient(context, { ...options, mayCreate: false }, async (kv, call) => {
     const { limit, reverse } = options;
     const session = sessionOf(kv, options);
     const iterator = session.list(selector, { limit, reverse, consistency, cursor: options.cursor, ...call });

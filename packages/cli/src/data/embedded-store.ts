@@ -1,15 +1,15 @@
-// An embedded store as the source or target of export, import and backup. The store's code is loaded only when one is named, so
+// An embedded store as the source or target of a command. The store's code is loaded only when one is named, so
 // that commands on a cluster start sooner.
 import { existsSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { listForeignFiles } from "@kvorum/cluster";
 import type { StateChunk } from "@kvorum/protocol";
-import type { Submitter } from "@kvorum/sdk";
+import { Kv, type Submitter } from "@kvorum/sdk";
 import { refuseUnfinishedRestore } from "@kvorum/storage";
 import { Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
-import { type ClientOptions, withSubmitter } from "../frame/client.ts";
+import { type ClientOptions, withClient, withSubmitter } from "../frame/client.ts";
 
 export interface StoreOptions {
   readonly embedded?: string;
@@ -55,7 +55,7 @@ export async function findStore(
 /**
  * Runs `work` on the store or cluster that the options name.
  * @param work is also given an id that stays the same for that store or cluster
- * @throws KvorumError data_locked — a program has the store open; and as findStore and withSubmitter do
+ * @throws KvorumError data_locked — a program has the store open and cannot share it; and as findStore and withSubmitter do
  */
 export async function withStoreOrCluster<T>(
   context: CliContext,
@@ -66,7 +66,7 @@ export async function withStoreOrCluster<T>(
   if (directory === undefined) {
     return await withSubmitter(context, options, (submitter, { id }) => work(submitter, id));
   }
-  const { submitter } = await openStore(directory);
+  const submitter = await (await import("./embedded-exports.ts")).openFolderStore(directory, options.timeout);
   try {
     return await work(submitter, directory);
   } finally {
@@ -74,32 +74,24 @@ export async function withStoreOrCluster<T>(
   }
 }
 
-/** The store's state, as a node sends its own for a backup. */
-export async function* readStoreState(directory: string): AsyncGenerator<StateChunk> {
-  const [{ STORE_IDENTITY }, { readState }] = await Promise.all([
-    import("./embedded-exports.ts"),
-    import("@kvorum/node/state-reading"),
-  ]);
-  const { submitter, replica } = await openStore(directory);
-  try {
-    yield* readState({ ...STORE_IDENTITY, replica, state: replica.state });
-  } finally {
-    submitter.close();
+/** As withClient, or on the store that --embedded names. */
+export async function withStoreOrClient<T>(
+  context: CliContext,
+  options: ClientOptions & StoreOptions & { readonly mayCreate: boolean },
+  work: Parameters<typeof withClient<T>>[2],
+): Promise<T> {
+  if (options.embedded === undefined) {
+    return await withClient(context, options, work);
   }
+  return await withStoreOrCluster(context, options, (submitter) => {
+    const { database, timeout: timeoutMs } = options;
+    return work(new Kv({ submitter, database, consistency: "strong", timeoutMs }), { timeoutMs }, submitter);
+  });
 }
 
-async function openStore(directory: string): ReturnType<typeof import("./embedded-exports.ts").openFolderReplica> {
-  const { openFolderReplica } = await import("./embedded-exports.ts");
-  return await openFolderReplica(directory).catch((cause: unknown) => {
-    const { code, message, details } = KvorumError.from(cause);
-    // The further lines are advice for applications, which begins with a backup.
-    throw code === "data_locked"
-      ? new KvorumError(code, message.replace(/\n.*/s, ""), {
-          details,
-          remedy: "stop the program that has the store open",
-        })
-      : cause;
-  });
+/** The store's state, as a node sends its own for a backup. */
+export async function* readStoreState(directory: string): AsyncGenerator<StateChunk> {
+  yield* (await import("./embedded-exports.ts")).readFolderState(directory);
 }
 
 /** A node's data directory has one too; opening it as a store is refused. */

@@ -28,12 +28,12 @@ export class ShellClient implements SharedClient, Disposable {
   }
 
   /** @param path a directory, or `:memory:` */
-  static embedded(path: string): ShellClient {
+  static embedded(path: string, timeoutMs: number): ShellClient {
     return new ShellClient((region) => {
       if (region !== undefined) {
         throw new KvorumError("invalid_argument", "an embedded store has no regions: .region is for clusters");
       }
-      return path === ":memory:" ? openMemoryStore() : openFolderStore(path);
+      return path === ":memory:" ? openMemoryStore() : openFolderStore(path, timeoutMs);
     }, null);
   }
 

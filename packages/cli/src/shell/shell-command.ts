@@ -44,5 +44,5 @@ function openShellClient(context: CliContext, { embedded, cluster, timeout }: Sh
   if (cluster !== undefined) {
     throw new KvorumError("invalid_argument", "--embedded and --cluster cannot be used together");
   }
-  return ShellClient.embedded(embedded === ":memory:" ? embedded : resolve(context.directory, embedded));
+  return ShellClient.embedded(embedded === ":memory:" ? embedded : resolve(context.directory, embedded), timeout);
 }

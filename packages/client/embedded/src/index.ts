@@ -16,7 +16,6 @@ export {
 } from "@kvorum/sim-cluster/routing";
 export { openDenoPath } from "./open-deno-path.ts";
 export { openKv } from "./open-kv.ts";
-export { STORE_IDENTITY } from "./store/folder-files.ts";
-export { STORE_CONFIGURATION } from "./store/local-replica.ts";
-export { openFolderReplica, openFolderStore, openMemoryStore } from "./store/local-store.ts";
+export { STORE_CONFIGURATION, STORE_IDENTITY } from "./store/local-replica.ts";
+export { openFolderStore, openMemoryStore, readFolderState } from "./store/local-store.ts";
 export { storeFolderOf } from "./store/store-path.ts";

@@ -2,6 +2,7 @@
 
 import { assert } from "@kvorum/base";
 import { DEFAULT_SETTINGS, OPERATIONS_OPEN_MAX, type ReplicaSettings } from "@kvorum/replica";
+import { LOCK_WAIT_MS } from "@kvorum/storage";
 
 const MIB = 1024 * 1024;
 
@@ -34,6 +35,31 @@ export const KEEP_ALIVE_INTERVAL_MS = 2_147_483_647;
 export const IN_FLIGHT_BYTES_MAX = 16 * MIB;
 /** The minimum size charged per operation, which also bounds their number. */
 export const OPERATION_BYTES_MIN = 4096;
+
+/** A holder serves only clients of the same version. Raise it whenever one side may send what an earlier release cannot decode. */
+export const SHARING_VERSION = 1;
+/** A client counts time in ticks of this length, in ms. A timeout is late by at most one. */
+export const CLIENT_TICK_MS = 100;
+/** A client's operations in flight: 1,024 small ones. The others wait in order, so that one client cannot hold up the rest for long. */
+export const CLIENT_WINDOW_BYTES = 4 * MIB;
+/** The longest pause between two attempts to reach a holder or to get its lock, in ms. */
+export const RETRY_PAUSE_MS_MAX = 30;
+/** How long to wait for a holder that cannot serve this thread, in ms. It may be a predecessor that is about to end. */
+export const REFUSAL_WAIT_MS = LOCK_WAIT_MS;
+/** How long a backup waits for a chunk, in ms. It is generous, since a backup that fails must start again. */
+export const CHUNK_TIMEOUT_MS = 30_000;
+/** How often a holder checks that its address file is in place, in ms. */
+export const ADDRESS_CHECK_INTERVAL_MS = 1_000;
+/** How often a holder pauses its clients, and looks for blocked ones, in ms. Busy clients delay its exit by about this much. */
+export const CLIENT_CHECK_INTERVAL_MS = 250;
+/** A pause ends once this many polls in a row find the clients idle. By then the last timer of a read has fired too. */
+export const PAUSE_IDLE_POLLS = 3;
+/** The interval of those polls, in ms. */
+export const PAUSE_POLL_INTERVAL_MS = 1;
+/** A client that has read nothing of its outcomes at this many checks in a row is disconnected. */
+export const STALLED_CHECKS_MAX = 2;
+/** The largest write to a socket, in bytes. */
+export const SOCKET_WRITE_BYTES = 64 * 1024;
 
 assert(IN_FLIGHT_BYTES_MAX / OPERATION_BYTES_MIN < OPERATIONS_OPEN_MAX, "the replica accepts all that is in flight");
 assert(LOCAL_RAFT_TIMING.heartbeatIntervalMs * 3 <= LOCAL_RAFT_TIMING.electionTimeoutMs, "raft's relation holds");

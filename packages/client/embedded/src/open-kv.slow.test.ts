@@ -193,18 +193,6 @@ test("openKv: two modules of a process share one directory until both have close
   expect((await again.get(["a"])).value).toBe(1);
 });
 
-test("openKv: a directory in use by another process is rejected, naming that process", {
-  timeout: PROCESS_TIMEOUT_MS,
-}, async () => {
-  const other = await temporaryDirectory();
-  const child = startProgram(other, "many");
-  await once(child.stdout ?? child, "data");
-  await expect(openKv(other)).rejects.toMatchObject({
-    code: "data_locked",
-    message: expect.stringContaining(`in use by process ${child.pid}`),
-  });
-});
-
 test("openKv: another program's file is not opened", async () => {
   await expect(openKv(PROGRAM)).rejects.toMatchObject({ code: "data_mismatch" });
 });

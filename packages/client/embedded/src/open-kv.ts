@@ -4,9 +4,9 @@ import { type Kv, type KvTarget, type OpenKvOptions, openKvWith, type StoreTarge
 /**
  * Opens a store with the full Kv API, either on LMDB in this process or on a cluster.
  *
- * In a directory, a commit is acknowledged once it is on disk, so it survives a crash or power loss. Only one process
- * can use the directory at a time, but it may open it many times. The process can exit when no operation is in flight,
- * even without close().
+ * In a directory, a commit is acknowledged once it is on disk, so it survives a crash or power loss. Any number of processes
+ * and threads may open it: the first serves the others, and one of them takes over when it ends. A process can exit when
+ * no operation is in flight, even without close().
  *
  * A cluster is discovered from the address of any of its datacenters, and the client uses the nearest.
  *
@@ -14,7 +14,7 @@ import { type Kv, type KvTarget, type OpenKvOptions, openKvWith, type StoreTarge
  * "host:port", "kvorum://host:port", several of them, or the KV Connect URL that `kvorum up` prints. Default:
  * KVORUM_KV_PATH, else ".kvorum/kv" in the working directory
  * @throws TypeError — invalid target or option (with Deno's message where there is one)
- * @throws KvorumError data_locked — another process has the directory open
+ * @throws KvorumError data_locked — the process that has the directory open is blocked, or cannot share it
  * @throws KvorumError data_mismatch, data_corrupt, disk_full, disk_failed — the directory cannot be used
  * @throws KvorumError unreachable — no datacenter responds in time; invalid_argument — the cluster rejects the region
  * @throws KvorumError unauthenticated — the cluster rejects the token
@@ -23,11 +23,11 @@ import { type Kv, type KvTarget, type OpenKvOptions, openKvWith, type StoreTarge
  * await kv.set(["user", 1], { name: "Ada" });
  */
 export async function openKv(target?: KvTarget, options: OpenKvOptions = {}): Promise<Kv> {
-  return await openKvWith(openStore, target, options);
+  return await openKvWith((store) => openStore(store, options.timeoutMs), target, options);
 }
 
 /** The replica is imported here, so that the client of a cluster never loads it. */
-async function openStore(store: StoreTarget): Promise<Submitter> {
+async function openStore(store: StoreTarget, timeoutMs: number | undefined): Promise<Submitter> {
   const { openFolderStore, openMemoryStore } = await import("./store/local-store.ts");
-  return await (store.kind === "memory" ? openMemoryStore() : openFolderStore(store.directory));
+  return await (store.kind === "memory" ? openMemoryStore() : openFolderStore(store.directory, timeoutMs));
 }

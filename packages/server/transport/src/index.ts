@@ -27,6 +27,7 @@ export { OperationIntake } from "./operation-intake.ts";
 export { dataBytes, operationBytes, outcomeBytes } from "./peer-codec/content-bytes.ts";
 export { rowOf } from "./peer-codec/peer-messages.ts";
 export { isNote, messageOfNote, type TraceNote } from "./peer-codec/trace-note.ts";
+export { assertStateReadable, readState } from "./state-reading.ts";
 export { clockBehind, Gate, transportBehind } from "./virtual-time/gate.ts";
 export { VIRTUAL_WALL_START_AT_MS } from "./virtual-time/limits.ts";
 export { VirtualTimeline } from "./virtual-time/timeline.ts";

@@ -111,3 +111,6 @@ assert(REDIAL_MS_MIN <= REDIAL_MS_MAX, "the first pause is the shortest");
 export const SAME_CLOCK_MS_MAX = 5;
 /** How often a node checks for a wall-clock step, in ms. Cross-host lag is off by the step until then. */
 export const CLOCK_POLL_INTERVAL_MS = 10_000;
+
+/** Backups that a replica serves at once: half of its store's snapshots, so that other replicas can always get one. */
+export const BACKUPS_MAX = 8;

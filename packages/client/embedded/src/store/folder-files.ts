@@ -1,7 +1,6 @@
 // The files of a store on disk: its directory, and the file that stands for it if there is one.
 import { KvorumError } from "@kvorum/base";
 import {
-  type DataIdentity,
   diskErrorFrom,
   hasIdentity,
   type LmdbStores,
@@ -10,20 +9,27 @@ import {
   refuseUnfinishedRestore,
   type Stores,
 } from "@kvorum/storage";
-import { LOCAL_DATACENTER } from "./local-replica.ts";
+import { STORE_IDENTITY } from "./local-replica.ts";
 import { PointerFile } from "./pointer-file.ts";
 import type { StoreFiles } from "./shared-replica.ts";
-import { errorWithRemedy, explainDenial, storeInUse } from "./store-errors.ts";
+import { explainDenial, storeLost } from "./store-errors.ts";
 
-/** Marks a directory as embedded, so that it is never used as a cluster's datacenter, or vice versa. */
-export const STORE_IDENTITY: DataIdentity = { cluster: "embedded", datacenter: LOCAL_DATACENTER };
+export interface FolderFilesOptions {
+  /** A missing directory is not created. */
+  readonly mustExist: boolean;
+  /** Called by each open, before any data is read. If it throws, the open fails. */
+  readonly onLocked: (isLockHeld: () => boolean) => void;
+  readonly beforeRelease: () => void;
+}
 
 export class FolderFiles implements StoreFiles {
   readonly #directory: string;
+  readonly #options: FolderFilesOptions;
   #stores: LmdbStores | undefined;
   #pointer: PointerFile | undefined;
 
-  constructor(directory: string) {
+  constructor(directory: string, options: FolderFilesOptions) {
+    this.#options = options;
     this.#directory = directory;
   }
 
@@ -35,15 +41,15 @@ export class FolderFiles implements StoreFiles {
       refuseClusterDirectory(directory);
     }
     try {
-      this.#stores = await openLmdbStores({ isAlone: true, directory, identity: STORE_IDENTITY });
+      // The caller retries a first open, and tries to reach the holder in between. A repair waits here.
+      const lock = { ...this.#options, waitMs: this.#stores === undefined ? 0 : undefined };
+      this.#stores = await openLmdbStores({ isAlone: true, directory, identity: STORE_IDENTITY, lock });
       this.#pointer = PointerFile.find(directory);
       return this.#stores;
     } catch (thrown) {
       this.close();
       const error = diskErrorFrom(thrown, { attempt: "open the store", directory });
-      throw error.code === "data_locked"
-        ? storeInUse(PointerFile.find(directory)?.path ?? directory, error)
-        : explainDenial(directory.replace(/\.kvorum[\\/][0-9a-f]{16}$/, ""), error);
+      throw explainDenial(PointerFile.pathOf(directory) ?? directory, error);
     }
   }
 
@@ -55,8 +61,7 @@ export class FolderFiles implements StoreFiles {
     } catch {
       return undefined; // A lack of descriptors or permissions says nothing about the files, which are open.
     }
-    const found = `${this.#pointer?.path ?? this.#directory} was deleted, moved or replaced while this handle had it open`;
-    return errorWithRemedy("data_mismatch", found, "close the handle, and open the store again");
+    return storeLost(this.#pointer?.path ?? this.#directory);
   }
 
   beforeWrite(): void {
@@ -70,6 +75,7 @@ export class FolderFiles implements StoreFiles {
   /** A failure is only a warning: every acknowledged commit is in the log, from which the state is rebuilt. */
   close(): void {
     const isInPlace = this.findLoss() === undefined;
+    this.#options.beforeRelease();
     try {
       try {
         if (isInPlace) {

@@ -10,75 +10,60 @@ import { realTime } from "@kvorum/runtime";
 import { createWallClock } from "@kvorum/transport";
 import { CALLBACK_DELAY_MS_MAX, MICROTASK_RUN_MS_MAX } from "../limits.ts";
 
+const NEVER = Number.POSITIVE_INFINITY;
+
 /**
  * A loop of awaited reads would run entirely in microtasks and starve the program's timers and sockets, so a step
  * yields to the event loop every MICROTASK_RUN_MS_MAX.
  */
 export function createLocalClock(wallNowMs: () => number): Clock {
-  const time = new UnblockedTime();
-  const timers = createWallClock({ keepsAlive: false, now: () => time.now() });
+  /** The instants at which the pending timers are due. */
+  const timersDue = new Set<{ readonly atMs: number }>();
+  let timerDueAtMs = NEVER;
+  let stepDueAtMs = NEVER;
+  let blockedMs = 0;
   let loopedAtMs = Number.NEGATIVE_INFINITY;
+  /** Stops CALLBACK_DELAY_MS_MAX after a callback was due, until that callback runs. */
+  const now = (): InstantMs => {
+    const nowMs = realTime.nowMs() - blockedMs;
+    const limitedMs = Math.min(nowMs, Math.min(timerDueAtMs, stepDueAtMs) + CALLBACK_DELAY_MS_MAX);
+    blockedMs += nowMs - limitedMs;
+    return createInstantMs(limitedMs);
+  };
+  const timers = createWallClock({ keepsAlive: false, now });
   return {
-    now: timers.now,
+    now,
     wallNow: () => createWallMs(wallNowMs()),
     callAt(atMs, callback) {
-      const due = time.expect(Math.max(atMs, time.now()), callback);
-      const cancel = timers.callAt(atMs, due.run);
+      const due = { atMs: Math.max(atMs, now()) };
+      timersDue.add(due);
+      timerDueAtMs = Math.min(timerDueAtMs, due.atMs);
+      const forget = (): void => {
+        now(); // Accounts for the delay so far.
+        timersDue.delete(due);
+        timerDueAtMs = Math.min(...Array.from(timersDue, (other) => other.atMs));
+      };
+      const cancel = timers.callAt(atMs, () => {
+        forget();
+        callback();
+      });
       return () => {
-        due.forget();
+        forget();
         cancel();
       };
     },
     callSoon(callback) {
-      const nowMs = time.now();
-      const { run } = time.expect(nowMs, callback);
-      if (nowMs - loopedAtMs < MICROTASK_RUN_MS_MAX) {
-        void Promise.resolve().then(run); // Jest fakes queueMicrotask
-        return;
-      }
-      realTime.setImmediate(() => {
-        loopedAtMs = time.now();
-        run();
-      });
+      const nowMs = now();
+      const mayFollow = nowMs - loopedAtMs < MICROTASK_RUN_MS_MAX;
+      stepDueAtMs = Math.min(stepDueAtMs, nowMs);
+      const step = (): void => {
+        const startedAtMs = now(); // Also accounts for the delay of this step.
+        loopedAtMs = mayFollow ? loopedAtMs : startedAtMs;
+        stepDueAtMs = NEVER;
+        callback();
+      };
+      // Not queueMicrotask, which Jest fakes.
+      void (mayFollow ? Promise.resolve().then(step) : realTime.setImmediate(step));
     },
   };
-}
-
-interface DueCallback {
-  readonly atMs: number;
-  run(): void;
-  forget(): void;
-}
-
-/** Monotonic time that stops CALLBACK_DELAY_MS_MAX after a callback was due, until that callback runs. */
-class UnblockedTime {
-  /** A timer and a step, or little more. */
-  #due: DueCallback[] = [];
-  #blockedMs = 0;
-
-  now(): InstantMs {
-    const nowMs = realTime.nowMs() - this.#blockedMs;
-    let limitMs = nowMs;
-    for (const { atMs } of this.#due) {
-      limitMs = Math.min(limitMs, atMs + CALLBACK_DELAY_MS_MAX);
-    }
-    this.#blockedMs += nowMs - limitMs;
-    return createInstantMs(limitMs);
-  }
-
-  expect(atMs: number, callback: () => void): DueCallback {
-    const due: DueCallback = {
-      atMs,
-      run: () => {
-        this.now(); // Accounts for the delay of this callback.
-        due.forget();
-        callback();
-      },
-      forget: () => {
-        this.#due = this.#due.filter((other) => other !== due);
-      },
-    };
-    this.#due.push(due);
-    return due;
-  }
 }

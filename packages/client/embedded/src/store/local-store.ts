@@ -1,110 +1,129 @@
-// Opens in-process stores, and keeps track of those on disk, which all callers in a thread share.
-import { createPrng } from "@kvorum/base";
+// Opens embedded stores. The first thread to open one on disk holds it, and the others are its clients.
+import { closeSync, openSync } from "node:fs";
+import { createPrng, KvorumError } from "@kvorum/base";
+import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
+import type { StateChunk } from "@kvorum/protocol/session";
 import type { Submitter } from "@kvorum/sdk";
-import { createMemoryDisk, mainProcess, openMemoryStores } from "@kvorum/storage";
-import { DIRECTORY_SETTINGS, MEMORY_SETTINGS } from "../limits.ts";
-import { FolderFiles } from "./folder-files.ts";
-import { SharedReplica, type StoreFiles, untilRecovered } from "./shared-replica.ts";
+import { createMemoryDisk, openMemoryStores } from "@kvorum/storage";
+import { MEMORY_SETTINGS } from "../limits.ts";
+import { ClientSubmitter, type StoreAccess } from "../sharing/client-submitter.ts";
+import { findStoreId, lockedDirectoryOf } from "../sharing/holder-address.ts";
+import { endLostFolders, findHeldReplica, holdFolder, isFolderHeld } from "./held-folders.ts";
+import { LOCAL_DATACENTER } from "./local-replica.ts";
+import { PointerFile } from "./pointer-file.ts";
+import { SharedReplica, type StoreFiles } from "./shared-replica.ts";
+import { storeLost } from "./store-errors.ts";
 import { provideStoreFolder } from "./store-path.ts";
-
-type Folder =
-  | { readonly kind: "opening"; readonly opened: Promise<void> }
-  | { readonly kind: "open"; readonly replica: SharedReplica };
-
-/** By real path. */
-type Folders = Map<string, Folder>;
 
 /** Opens a private in-memory store, which is discarded on close. */
 export async function openMemoryStore(): Promise<Submitter> {
   const stores = openMemoryStores(createMemoryDisk({ random: createPrng(0) }));
   const files: StoreFiles = { open: async () => stores, close: () => void stores.close() };
-  return await joinWhenRecovered(await SharedReplica.open({ files, settings: MEMORY_SETTINGS }));
+  // The global Date, so that a test can fake it to make keys expire.
+  return await (await SharedReplica.open({ files, settings: MEMORY_SETTINGS })).join(() => Date.now());
 }
 
 /**
- * Opens a store in a directory, creating it if missing. All callers in this thread share it.
- * @throws KvorumError data_locked — it is open in another process or thread
+ * Opens a store in a directory, creating it if missing.
+ * @param timeoutMs how long to wait for another holder
+ * @throws KvorumError data_locked — its holder cannot serve this thread, or does not answer
  * @throws KvorumError data_mismatch — the directory holds a cluster, a datacenter, an unfinished restore, or other data
  * @throws KvorumError data_corrupt, disk_full, disk_failed
  */
-export async function openFolderStore(directory: string): Promise<Submitter> {
-  return (await openFolderReplica(directory)).submitter;
-}
-
-/** As openFolderStore, with the replica, which has applied its whole log and stays open until the submitter is closed. */
-export async function openFolderReplica(
-  directory: string,
-): Promise<{ readonly submitter: Submitter; readonly replica: SharedReplica }> {
-  const folders = provideFolders();
-  // All of them, because a store that was renamed is listed under its former path.
-  for (const replica of replicasOf(folders)) {
-    replica.endIfLost();
-  }
-  const path = provideStoreFolder(directory);
-  const isFirst = !folders.has(path);
-  for (;;) {
-    const folder = folders.get(path) ?? beginOpening(folders, path);
-    if (folder.kind === "open") {
-      const submitter = await joinWhenRecovered(folder.replica);
-      await (isFirst ? folder.replica.untilCompacted() : undefined);
-      return { submitter, replica: folder.replica };
-    }
-    await folder.opened;
-  }
-}
-
-function beginOpening(folders: Folders, path: string): Folder {
-  const onEnd = (): void => void folders.delete(path);
-  const opened = SharedReplica.open({ files: new FolderFiles(path), settings: DIRECTORY_SETTINGS, onEnd }).then(
-    (replica) => void folders.set(path, { kind: "open", replica }),
-    (error: unknown) => {
-      onEnd();
-      throw error;
-    },
-  );
-  const folder: Folder = { kind: "opening", opened };
-  folders.set(path, folder);
-  return folder;
+export async function openFolderStore(directory: string, timeoutMs = TIMEOUT_MS_DEFAULT): Promise<Submitter> {
+  endLostFolders();
+  return await ClientSubmitter.open(new FolderAccess(provideStoreFolder(directory)), timeoutMs);
 }
 
 /**
- * A test runner loads this module again for each test file, so the list is kept outside it. Its key names the module's file, because
- * another installation may be another release. In a CommonJS bundle import.meta is empty.
+ * The state of a store for a backup, from one snapshot.
+ * @throws KvorumError unreachable — the holder closed the store meanwhile; and as openFolderStore
  */
-function provideFolders(): Folders {
-  const key = Symbol.for(`kvorum.folders ${(import.meta.url ?? __filename).split("?")[0]}`);
-  const thread = mainProcess();
-  if (!Reflect.has(thread, key)) {
-    const folders: Folders = new Map();
-    // A function, because Jest makes a deep copy of the data in `process` for each test file.
-    Reflect.defineProperty(thread, key, { value: () => folders });
-    // As with Deno KV, a program need not call close().
-    const endAll = (): void => {
-      for (const replica of replicasOf(folders)) {
-        replica.end();
-      }
+export async function* readFolderState(directory: string): AsyncGenerator<StateChunk> {
+  const submitter = await openFolderStore(directory);
+  try {
+    yield* submitter instanceof ClientSubmitter
+      ? submitter.readState()
+      : findHeldReplica(provideStoreFolder(directory)).readState();
+  } finally {
+    submitter.close();
+  }
+}
+
+interface Pin {
+  readonly storeId: string | undefined;
+  readonly hasPointer: boolean;
+  /** Keeps the id from being reused. On Windows it would prevent a rename, and ids are not reused. */
+  readonly descriptor: number | undefined;
+}
+
+class FolderAccess implements StoreAccess {
+  readonly directory: string;
+  readonly datacenter = LOCAL_DATACENTER;
+  #pin: Pin | undefined;
+  #isClosed = false;
+
+  constructor(directory: string) {
+    this.directory = directory;
+  }
+
+  get path(): string {
+    return PointerFile.pathOf(this.directory) ?? this.directory;
+  }
+
+  isHeldHere(): boolean {
+    endLostFolders();
+    this.#assertSameStore();
+    return isFolderHeld(this.directory);
+  }
+
+  hold(onOpening: () => void): Promise<Submitter> {
+    return holdFolder(this.directory, {
+      isTakeover: this.#pin !== undefined,
+      assertWanted: () => this.#assertSameStore(),
+      onOpening,
+      // The global Date, so that a test can fake it to make keys expire.
+      wallNowMs: () => Date.now(),
+    });
+  }
+
+  pin(): void {
+    const { directory } = this;
+    if (findStoreId(directory) === undefined) {
+      throw storeLost(this.path);
+    }
+    this.#pin ??= {
+      hasPointer: PointerFile.find(directory) !== undefined,
+      storeId: findStoreId(directory),
+      descriptor: process.platform === "win32" ? undefined : openSync(lockedDirectoryOf(directory), "r"),
     };
-    thread.on("exit", endAll);
-    if ("deno" in thread.versions) {
-      // `deno test` and `deno run --watch` emit only this event.
-      (globalThis as unknown as EventTarget).addEventListener("unload", endAll);
+  }
+
+  explain(error: KvorumError): KvorumError {
+    try {
+      this.#assertSameStore();
+      return error;
+    } catch (loss) {
+      return KvorumError.from(loss);
     }
   }
-  return Reflect.get(thread, key)();
-}
 
-function replicasOf(folders: Folders): readonly SharedReplica[] {
-  return [...folders.values()].flatMap((folder) => (folder.kind === "open" ? [folder.replica] : []));
-}
+  close(): void {
+    this.#isClosed = true;
+    if (this.#pin?.descriptor !== undefined) {
+      closeSync(this.#pin.descriptor);
+    }
+  }
 
-async function joinWhenRecovered(replica: SharedReplica): Promise<Submitter> {
-  // The global Date, so that a test can fake it to make keys expire.
-  const submitter = replica.join(() => Date.now());
-  try {
-    await untilRecovered(replica, (operation) => submitter.submit(operation));
-    return submitter;
-  } catch (error) {
-    submitter.close();
-    throw error;
+  /** Otherwise a takeover would create an empty store in place of a deleted one, or write to another one. */
+  #assertSameStore(): void {
+    const { directory } = this;
+    const pin = this.#pin;
+    if (
+      pin !== undefined &&
+      (this.#isClosed || findStoreId(directory) !== pin.storeId || (pin.hasPointer && !PointerFile.find(directory)))
+    ) {
+      throw storeLost(this.path);
+    }
   }
 }

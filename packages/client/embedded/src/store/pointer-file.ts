@@ -87,13 +87,24 @@ export class PointerFile {
   #pointer: Pointer;
   #hasWritten = false;
 
+  /** Where the file of this directory would be. Undefined for a directory that a program has named itself. */
+  static pathOf(directory: string): string | undefined {
+    const hasId = /^[0-9a-f]{16}$/.test(basename(directory));
+    return hasId && dirname(directory).endsWith(SUFFIX) ? dirname(directory).slice(0, -SUFFIX.length) : undefined;
+  }
+
   /** Undefined if no file stands for the directory in its present state. */
   static find(directory: string): PointerFile | undefined {
-    const path = dirname(directory).slice(0, -SUFFIX.length);
-    const pointer = dirname(directory).endsWith(SUFFIX) ? readPointer(path) : undefined;
-    return pointer?.id === basename(directory) && hasRevision(directory, pointer)
-      ? new PointerFile(path, directory, pointer)
-      : undefined;
+    const path = PointerFile.pathOf(directory);
+    const pointer = path === undefined ? undefined : readPointer(path);
+    if (path === undefined || pointer?.id !== basename(directory)) {
+      return undefined;
+    }
+    if (hasRevision(directory, pointer)) {
+      return new PointerFile(path, directory, pointer);
+    }
+    // The store's holder may just have changed it.
+    return readPointer(path)?.revision === pointer.revision ? undefined : PointerFile.find(directory);
   }
 
   private constructor(path: string, directory: string, pointer: Pointer) {

@@ -5,12 +5,14 @@ import { randomBytes } from "node:crypto";
 import { bytesToHex, KvorumError, parseClientId, WeightedSemaphore } from "@kvorum/base";
 import type { ClientContext, Gateway, Operation, Outcome } from "@kvorum/kv";
 import { failedOutcome, TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
+import type { StateChunk } from "@kvorum/protocol/session";
 import { isStateCorrupt, type Replica, type ReplicaSettings, sizeOfWrite } from "@kvorum/replica";
 import { realTime } from "@kvorum/runtime";
 import type { Stores } from "@kvorum/storage";
+import { readState } from "@kvorum/transport";
 import { COMPACTION_POLL_INTERVAL_MS, IN_FLIGHT_BYTES_MAX, OPERATION_BYTES_MIN } from "../limits.ts";
 import { createLocalClock } from "./local-clock.ts";
-import { LOCAL_REGION, openLocalReplica } from "./local-replica.ts";
+import { LOCAL_REGION, openLocalReplica, STORE_IDENTITY } from "./local-replica.ts";
 import { LocalSubmitter } from "./local-submitter.ts";
 
 const CLIENT_ID_BYTES = 16;
@@ -30,6 +32,10 @@ export interface StoreFiles {
 export interface SharedReplicaOptions {
   readonly files: StoreFiles;
   readonly settings: ReplicaSettings;
+  /** Called for each new user. Before the first call, a read that is not strong could miss acknowledged writes. */
+  readonly onRecovered?: (replica: SharedReplica) => void;
+  /** Called when it has stopped on a fatal error, or lost its files. Operations in flight get no outcome then. */
+  readonly onFailure?: (failure: KvorumError) => void;
   /** Called once, when its files have been closed. */
   readonly onEnd?: () => void;
 }
@@ -84,17 +90,11 @@ export class SharedReplica {
     this.#opened = opened;
   }
 
-  /** The state store, which a backup reads directly. */
-  get state(): Stores["state"] {
-    return this.#opened.stores.state;
-  }
-
-  get status(): Replica["status"] {
-    return this.#opened.replica.status;
-  }
-
-  /** Precondition: it has not ended. */
-  join(wallNowMs: () => number): LocalSubmitter {
+  /**
+   * Resolves once the replica has applied its log. Precondition: it has not ended.
+   * @throws KvorumError data_corrupt, disk_full, disk_failed
+   */
+  async join(wallNowMs: () => number, { awaitsCompaction = false } = {}): Promise<LocalSubmitter> {
     this.#wallTime.nowMs = wallNowMs;
     const user: LocalSubmitter = new LocalSubmitter({
       clientId: parseClientId(bytesToHex(randomBytes(CLIENT_ID_BYTES))),
@@ -105,19 +105,29 @@ export class SharedReplica {
     if (this.#failure !== null) {
       user.fail(this.#failure);
     }
-    return user;
+    try {
+      await untilRecovered(this.#opened.replica, (operation) => user.submit(operation));
+      this.#options.onRecovered?.(this);
+      await (awaitsCompaction && this.#untilCompacted());
+      return user;
+    } catch (error) {
+      user.close();
+      throw error;
+    }
   }
 
-  /**
-   * A close abandons a compaction, so a program that keeps the store open only briefly would never complete one. The first open
-   * therefore waits for the one that a log beyond its bound has started, unless that waits for disk space.
-   */
-  async untilCompacted(): Promise<void> {
-    const { replica, stores } = this.#opened;
-    const isRunning = (): boolean => !this.#hasEnded && this.#failure === null && this.#opened.replica === replica;
-    while (isRunning() && this.#repair === null && replica.storage.isCompacting && !stores.state.capacity?.isFull) {
-      await new Promise((resolve) => realTime.setTimeout(resolve, COMPACTION_POLL_INTERVAL_MS));
+  /** For another thread or process, which keeps neither the replica open nor this process alive. */
+  submitForClient(operation: Operation, isConnected: () => boolean, onOutcome: (outcome: Outcome) => void): void {
+    if (this.#failure === null) {
+      this.#gateway.submit(operation, { clientRegion: LOCAL_REGION, isConnected }, onOutcome);
+    } else {
+      onOutcome(failedOutcome(this.#failure.code, this.#failure.message));
     }
+  }
+
+  /** The state for a backup, as a node sends its own. */
+  readState(): AsyncGenerator<StateChunk> {
+    return readState({ ...STORE_IDENTITY, replica: this.#opened.replica, state: this.#opened.stores.state });
   }
 
   /** Stops the replica and closes its files. Idempotent. */
@@ -136,6 +146,18 @@ export class SharedReplica {
     if (loss !== undefined) {
       this.#stopFor(loss);
       this.end();
+    }
+  }
+
+  /**
+   * A close abandons a compaction, so a program that keeps the store open only briefly would never complete one. The first open
+   * therefore waits for the one that a log beyond its bound has started, unless that waits for disk space.
+   */
+  async #untilCompacted(): Promise<void> {
+    const { replica, stores } = this.#opened;
+    const isRunning = (): boolean => !this.#hasEnded && this.#failure === null && this.#opened.replica === replica;
+    while (isRunning() && this.#repair === null && replica.storage.isCompacting && !stores.state.capacity?.isFull) {
+      await new Promise((resolve) => realTime.setTimeout(resolve, COMPACTION_POLL_INTERVAL_MS));
     }
   }
 
@@ -206,6 +228,7 @@ export class SharedReplica {
     for (const user of this.#users) {
       user.fail(this.#failure);
     }
+    this.#options.onFailure?.(this.#failure);
   }
 
   /** Fails the in-flight writes. They may be in the log, so they cannot be retried. */
@@ -252,7 +275,7 @@ export class SharedReplica {
 }
 
 /** An empty strong read succeeds once the replica leads and has applied its log. That may take any time, as long as it advances. */
-export async function untilRecovered(
+async function untilRecovered(
   replica: Pick<Replica, "status">,
   submit: (operation: Operation) => Promise<Outcome>,
 ): Promise<void> {

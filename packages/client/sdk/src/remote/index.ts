@@ -8,6 +8,7 @@ export {
 } from "../limits.ts";
 export type { ClientClock } from "./client-clock.ts";
 export { SYSTEM_CLOCK } from "./client-clock.ts";
+export { CommitSequence } from "./commit-sequence.ts";
 export type { Reach } from "./datacenter-health.ts";
 export { pause } from "./polling.ts";
 export { RemoteSubmitter } from "./remote-submitter.ts";

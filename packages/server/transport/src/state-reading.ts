@@ -13,6 +13,7 @@ import {
   type StateSnapshot,
   type StateStore,
 } from "@kvorum/replica";
+import { realTime } from "@kvorum/runtime";
 import { BACKUPS_MAX } from "./limits.ts";
 
 /** The snapshots of each state's backups. */
@@ -57,14 +58,16 @@ export async function* readState({
     for (const chunk of chunksOf(snapshot, position)) {
       // While the snapshot is open, the file grows with every write.
       let isOverdue = false;
-      const deadline = setTimeout(() => {
-        isOverdue = true;
-        snapshot.close();
-      }, idleMsMax).unref();
+      const deadline = realTime
+        .setTimeout(() => {
+          isOverdue = true;
+          snapshot.close();
+        }, idleMsMax)
+        .unref();
       try {
         yield chunk;
       } finally {
-        clearTimeout(deadline);
+        realTime.clearTimeout(deadline);
       }
       if (isOverdue && !chunk.isLast) {
         throw new KvorumError(

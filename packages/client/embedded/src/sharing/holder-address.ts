@@ -1,0 +1,119 @@
+// How a client finds the holder of a store: a file beside the lock, which only the holder's user can open.
+//
+// The socket itself is outside the store: fs.cp() refuses a directory with a socket, and a socket's path has about 100 bytes. Any user
+// may connect to it, or take its name after the holder has ended, so each side proves with a secret that it has read the file.
+import { randomFillSync, timingSafeEqual } from "node:crypto";
+import { readFileSync, readlinkSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { codeOf } from "@kvorum/base";
+import { findFileId } from "@kvorum/storage";
+import { SHARING_VERSION } from "../limits.ts";
+
+export interface HolderAddress {
+  /** Every version of the file keeps this field, `pid` and `storeId`. */
+  readonly version: number;
+  readonly pid: number;
+  /** The file is copied with an open store, and must not lead the copy's users to the original. */
+  readonly storeId: string;
+  /** Abstract sockets exist only within their network namespace. Empty where the system has none. */
+  readonly network: string;
+  readonly name: string;
+  readonly clientSecret: string;
+  readonly holderSecret: string;
+  /** Why the holder does not listen. */
+  readonly problem?: string | undefined;
+}
+
+/** Some runtimes pad an abstract name to this length, and others do not. */
+const ABSTRACT_NAME_BYTES = 107;
+const NAME = /^[0-9a-f]{32}$/;
+
+export function createAddress(directory: string): HolderAddress {
+  return {
+    version: SHARING_VERSION,
+    pid: process.pid,
+    storeId: findStoreId(directory) ?? "",
+    network: readNetworkNamespace(),
+    name: randomHex(),
+    clientSecret: randomHex(),
+    holderSecret: randomHex(),
+  };
+}
+
+/** macOS allows 104 bytes, of which its TMPDIR may take any number. */
+export function socketPathOf({ name }: Pick<HolderAddress, "name">, platform = process.platform): string {
+  if (platform === "linux") {
+    return `\0kvorum-${name}`.padEnd(ABSTRACT_NAME_BYTES, "-");
+  }
+  return platform === "win32" ? `\\\\.\\pipe\\kvorum-${name}` : `/tmp/kvorum-${name}.sock`;
+}
+
+/** Precondition: this thread holds the lock. */
+export function writeAddress(directory: string, address: HolderAddress): void {
+  const previous = findAddress(directory);
+  // A holder that was killed leaves its socket's file.
+  if (typeof previous === "object" && previous.name !== address.name && socketPathOf(previous).startsWith("/")) {
+    rmSync(socketPathOf(previous), { force: true });
+  }
+  removeAddress(directory);
+  writeFileSync(addressFileIn(directory), JSON.stringify(address), { flag: "wx", mode: 0o600 });
+}
+
+/** Precondition: this thread holds the lock. */
+export function removeAddress(directory: string): void {
+  rmSync(addressFileIn(directory), { force: true });
+}
+
+/**
+ * The holder may have ended since. The file is opened for writing, so that a read-only mount of the store gives no access to it.
+ * @returns undefined if the file is missing, incomplete or a copy
+ */
+export function findAddress(directory: string): HolderAddress | "denied" | undefined {
+  try {
+    // The usual case, which is faster without an exception.
+    if (statSync(addressFileIn(directory), { throwIfNoEntry: false }) === undefined) {
+      return undefined;
+    }
+    const address: HolderAddress = JSON.parse(readFileSync(addressFileIn(directory), { encoding: "utf8", flag: "r+" }));
+    const isValid = address.version !== SHARING_VERSION || NAME.test(address.name);
+    return isValid && address.storeId === findStoreId(directory) ? address : undefined;
+  } catch (error) {
+    return codeOf(error) === "EACCES" || codeOf(error) === "EPERM" ? "denied" : undefined;
+  }
+}
+
+/** The directory that the holder has locked. It changes when the store is replaced or emptied. */
+export function lockedDirectoryOf(directory: string): string {
+  return join(directory, "log");
+}
+
+export function findStoreId(directory: string): string | undefined {
+  return findFileId(lockedDirectoryOf(directory));
+}
+
+export function readNetworkNamespace(): string {
+  try {
+    return process.platform === "linux" && mayUseSockets() ? readlinkSync("/proc/self/ns/net") : "";
+  } catch {
+    return "";
+  }
+}
+
+/** Deno would ask for the permission in the terminal, also in a program that never shares its store. */
+export function mayUseSockets(): boolean {
+  const permissions = "deno" in process.versions ? Reflect.get(globalThis, "Deno").permissions : undefined;
+  return ["net", "read", "write"].every((name) => (permissions?.querySync({ name }).state ?? "granted") === "granted");
+}
+
+export function isSecret(received: Uint8Array, secret: string): boolean {
+  return received.length === secret.length && timingSafeEqual(received, Buffer.from(secret));
+}
+
+/** 16 bytes. Not from randomBytes, which a seeded run replaces. */
+export function randomHex(): string {
+  return randomFillSync(Buffer.alloc(16)).toString("hex");
+}
+
+function addressFileIn(directory: string): string {
+  return join(lockedDirectoryOf(directory), "holder", "address");
+}

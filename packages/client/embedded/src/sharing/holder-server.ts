@@ -1,0 +1,185 @@
+// The holder of a store serves other threads and processes. It never waits for them: when it ends, they send their operations again.
+//
+// Its sockets and timers do not keep the process alive, but a flush for a client does, and busy clients always have one in flight. So
+// it regularly pauses all clients until their work has ended. A program that has nothing else to do exits at that moment.
+import { createServer, type Server, type Socket } from "node:net";
+import { KvorumError } from "@kvorum/base";
+import { realTime } from "@kvorum/runtime";
+import {
+  ADDRESS_CHECK_INTERVAL_MS,
+  CLIENT_CHECK_INTERVAL_MS,
+  PAUSE_IDLE_POLLS,
+  PAUSE_POLL_INTERVAL_MS,
+} from "../limits.ts";
+import {
+  createAddress,
+  findAddress,
+  type HolderAddress,
+  mayUseSockets,
+  removeAddress,
+  socketPathOf,
+  writeAddress,
+} from "./holder-address.ts";
+import { ServedClient, type ServedStore } from "./served-client.ts";
+import type { Failure } from "./takeover.ts";
+
+type Work = (store: ServedStore) => void;
+
+export class HolderServer {
+  readonly #directory: string;
+  readonly #clients = new Set<ServedClient>();
+  #listening: { readonly server: Server; readonly timer: NodeJS.Timeout; address: HolderAddress } | undefined;
+  #isLockHeld = (): boolean => false;
+  #store: ServedStore | undefined;
+  /** What waits for the store to open, or for a pause to end. Undefined while clients are served. */
+  #waiting: Work[] | undefined = [];
+  #hasServed = false;
+  #clientTimer: NodeJS.Timeout | undefined;
+
+  constructor(directory: string) {
+    this.#directory = directory;
+  }
+
+  /**
+   * Called as soon as this thread has the lock. Operations that arrive during recovery are then served even by a holder that closes
+   * the store at once, so no client starves.
+   */
+  listen(isLockHeld: () => boolean): void {
+    this.#isLockHeld = isLockHeld;
+    if (this.#listening !== undefined) {
+      return; // The store is reopened for a repair.
+    }
+    const address = createAddress(this.#directory);
+    const server = createServer((socket) => this.#accept(socket, address));
+    const timer = realTime.setInterval(() => this.#publish(), ADDRESS_CHECK_INTERVAL_MS).unref();
+    const listening = { server, timer, address };
+    this.#listening = listening;
+    const onProblem = (error: unknown): void => {
+      // A listening server also reports a connection that it could not accept.
+      if (!server.listening) {
+        listening.address = { ...address, problem: KvorumError.from(error).message.replaceAll("\0", "") };
+        this.#publish();
+      }
+    };
+    try {
+      if (mayUseSockets()) {
+        // Without `exclusive`, the primary of node:cluster would listen in place of its worker.
+        server
+          .on("error", onProblem)
+          .listen({ path: socketPathOf(address), exclusive: true })
+          .unref();
+      } else {
+        onProblem(new Error("Deno needs --allow-all for it"));
+      }
+    } catch (error) {
+      onProblem(error);
+    }
+    this.#publish();
+  }
+
+  /** Precondition: the store has applied its log. Idempotent. */
+  serve(store: ServedStore): void {
+    if (this.#store === undefined) {
+      this.#store = store;
+      this.#resume();
+    }
+  }
+
+  /** The store has stopped. Clients that connect later get the failure as the outcome of each operation. */
+  fail(failure: Failure): void {
+    for (const client of this.#clients) {
+      client.fail(failure);
+    }
+  }
+
+  /** Called before the lock is released. */
+  withdraw(): void {
+    try {
+      if (this.#isLockHeld()) {
+        removeAddress(this.#directory);
+      }
+    } catch {
+      // The next holder replaces the file.
+    }
+  }
+
+  /** Called after the lock is released, so that the clients find it free. */
+  close(): void {
+    realTime.clearInterval(this.#listening?.timer);
+    this.#listening?.server.close();
+    this.#listening = undefined;
+    for (const client of this.#clients) {
+      client.close();
+    }
+  }
+
+  /** Also restores a file that a clean-up or a checkout has removed or replaced. */
+  #publish(): void {
+    const address = this.#listening?.address;
+    try {
+      const found = findAddress(this.#directory);
+      const isCurrent = typeof found === "object" && found.name === address?.name && found.problem === address.problem;
+      if (address !== undefined && !isCurrent && this.#isLockHeld()) {
+        writeAddress(this.#directory, address);
+      }
+    } catch {
+      // The disk is full. The store works without clients until the next check.
+    }
+  }
+
+  #accept(socket: Socket, address: HolderAddress): void {
+    const client: ServedClient = new ServedClient(socket, {
+      address,
+      // The client may have come through files that have replaced the open ones.
+      onHello: () => this.#store?.endIfLost(),
+      admit: (work) => this.#admit(work),
+      onClose: () => {
+        this.#clients.delete(client);
+        if (this.#clients.size === 0) {
+          realTime.clearInterval(this.#clientTimer);
+          this.#clientTimer = undefined;
+        }
+      },
+    });
+    this.#clients.add(client);
+    this.#clientTimer ??= realTime.setInterval(() => this.#checkClients(), CLIENT_CHECK_INTERVAL_MS).unref();
+  }
+
+  #admit(work: Work): void {
+    if (this.#waiting !== undefined) {
+      this.#waiting.push(work);
+    } else if (this.#store !== undefined) {
+      this.#hasServed = true;
+      work(this.#store);
+    }
+  }
+
+  #checkClients(): void {
+    for (const client of this.#clients) {
+      client.closeIfStalled();
+    }
+    if (this.#hasServed && this.#waiting === undefined) {
+      this.#hasServed = false;
+      this.#waiting = [];
+      this.#resumeWhenIdle(0);
+    }
+  }
+
+  /** @param idlePolls how many in a row have found the clients idle */
+  #resumeWhenIdle(idlePolls: number): void {
+    const count = [...this.#clients].some(({ isBusy }) => isBusy) ? 0 : idlePolls + 1;
+    if (count >= PAUSE_IDLE_POLLS) {
+      this.#resume();
+    } else {
+      realTime.setTimeout(() => this.#resumeWhenIdle(count), PAUSE_POLL_INTERVAL_MS).unref();
+    }
+  }
+
+  #resume(): void {
+    const waiting = this.#waiting ?? [];
+    this.#waiting = undefined;
+    for (const work of waiting) {
+      this.#admit(work);
+    }
+  }
+}

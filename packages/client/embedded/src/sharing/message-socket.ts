@@ -1,0 +1,119 @@
+// The messages between a holder and a client. Each is a length-prefixed frame that starts with one byte for its kind.
+import type { Socket } from "node:net";
+import { ByteReader, ByteWriter, concatBytes, times } from "@kvorum/base";
+import { frameMessage, MessageDecoder, type StateChunk, type StateRow } from "@kvorum/protocol/session";
+import { SOCKET_WRITE_BYTES } from "../limits.ts";
+
+export const MESSAGE = {
+  /** The first message of each side: its secret. The client sends nothing more until it has the holder's. */
+  hello: 1,
+  /** A session frame of operations, or of their outcomes. */
+  session: 2,
+  /** From the client: the request id, as text, of an operation whose outcome it no longer wants. */
+  cancel: 3,
+  /** From the client: empty, to ask for the next chunk of a backup. From the holder: that chunk. */
+  chunk: 4,
+  /** The holder's last message: a Failure as JSON. The client does not take over. */
+  failure: 5,
+} as const;
+
+export interface MessageHandlers {
+  /** If it throws, the socket is closed. */
+  onMessage(kind: number | undefined, body: Buffer): void;
+  /** Not called after `close`. */
+  onClose(): void;
+}
+
+/** It does not keep the process alive, except while the kernel has not accepted all that was sent. */
+export class MessageSocket {
+  readonly #socket: Socket;
+  #unwritten: Buffer[] = [];
+  #writtenBytes = 0;
+  #isClosed = false;
+
+  constructor(socket: Socket, { onMessage, onClose }: MessageHandlers) {
+    this.#socket = socket.unref();
+    const decoder = new MessageDecoder();
+    const end = (): void => {
+      if (!this.#isClosed) {
+        this.close();
+        onClose();
+      }
+    };
+    socket.on("error", end).on("end", end).on("close", end);
+    socket.on("drain", () => this.#write());
+    socket.on("data", (chunk: Buffer) => {
+      try {
+        for (const message of decoder.push(chunk)) {
+          if (!this.#isClosed) {
+            onMessage(message[0], message.subarray(1));
+          }
+        }
+      } catch {
+        end();
+      }
+    });
+  }
+
+  get hasUnsent(): boolean {
+    return !this.#isClosed && (this.#unwritten.length > 0 || this.#socket.writableLength > 0);
+  }
+
+  /** What the kernel has accepted. */
+  get sentBytes(): number {
+    return this.#writtenBytes - this.#socket.writableLength;
+  }
+
+  send(kind: (typeof MESSAGE)[keyof typeof MESSAGE], body: Uint8Array | string): void {
+    const framed = frameMessage(
+      concatBytes([Uint8Array.of(kind), typeof body === "string" ? Buffer.from(body) : body]),
+    );
+    // In parts, so that `sentBytes` tells a slow reader from a blocked one.
+    for (let offset = 0; offset < framed.length; offset += SOCKET_WRITE_BYTES) {
+      this.#unwritten.push(framed.subarray(offset, offset + SOCKET_WRITE_BYTES));
+    }
+    this.#write();
+  }
+
+  /** Discards what the kernel has not accepted. */
+  close(): void {
+    this.#isClosed = true;
+    this.#unwritten = [];
+    this.#socket.destroy();
+  }
+
+  #write(): void {
+    while (!this.#isClosed && !this.#socket.writableNeedDrain) {
+      const part = this.#unwritten.shift();
+      if (part === undefined) {
+        return;
+      }
+      this.#writtenBytes += part.length;
+      this.#socket.write(part);
+    }
+  }
+}
+
+export function encodeStateChunk({ rows, ...fields }: StateChunk): Uint8Array {
+  const writer = new ByteWriter();
+  writer.string(JSON.stringify(fields));
+  writer.varint(rows.length);
+  for (const { table, key, value } of rows) {
+    writer.string(table);
+    writer.bytes(key);
+    writer.bytes(value);
+  }
+  return writer.take();
+}
+
+/** The backup verifies the rows against the chunk's checksum. */
+export function decodeStateChunk(bytes: Uint8Array): StateChunk {
+  const reader = new ByteReader(bytes, { what: "chunk of a backup", code: "internal" });
+  const fields: Omit<StateChunk, "rows"> = JSON.parse(reader.string());
+  const readRow = (): StateRow => ({
+    table: reader.string() as StateRow["table"],
+    key: reader.bytes(),
+    value: reader.bytes(),
+  });
+  return { ...fields, rows: times(reader.varint(), readRow) };
+}

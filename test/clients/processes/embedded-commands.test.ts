@@ -1,0 +1,28 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { openKv } from "@kvorum/embedded";
+import { expect, test } from "vitest";
+import { Workplace } from "../../support/kvorum.ts";
+
+test("--embedded: the data commands use a store while its application runs", async () => {
+  await using workplace = new Workplace();
+  // A file, as Deno.openKv has it.
+  const path = join(workplace.directory, "app.db");
+  writeFileSync(path, "");
+  using kv = await openKv(path);
+  await kv.set(["a"], 1);
+  const store = ["--embedded", "app.db"];
+  await workplace.json("set", '["b"]', "2", ...store);
+  expect(await workplace.pipe('{"key":["c"],"value":3}', "import", ...store)).toMatchObject({ exitCode: 0 });
+  expect(await workplace.pipe('set ["d"] 4', "shell", ...store)).toMatchObject({ exitCode: 0 });
+  expect((await Array.fromAsync(kv.list({ prefix: [] }))).map(({ value }) => value)).toEqual([1, 2, 3, 4]);
+  expect(await workplace.json("get", '["a"]', ...store)).toMatchObject({ value: 1 });
+  expect(await workplace.json("list", ...store)).toMatchObject({ entries: { length: 4 } });
+
+  await workplace.json("backup", "live.backup", ...store);
+  await workplace.json("restore", "live.backup", "--embedded", "--data", "restored");
+  const { stdout } = await workplace.run("export", ...store);
+  expect(stdout).toContain('{"key":["d"],"value":4,');
+  expect((await workplace.run("export", "--embedded", "restored")).stdout).toBe(stdout);
+  expect(await workplace.run("get", '["a"]', "--embedded", "misspelled")).toMatchObject({ exitCode: 2 });
+});
