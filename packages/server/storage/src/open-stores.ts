@@ -3,6 +3,7 @@
 import { isMainThread } from "node:worker_threads";
 import { KvorumError } from "@kvorum/base";
 import { syncDirectory } from "@kvorum/runtime/platform";
+import { BufferedState } from "./buffered-state.ts";
 import { IS_DENO_TEST } from "./deno-test.ts";
 import { type DataDirectory, type LockOptions, openDataDirectory } from "./directory/data-directory.ts";
 import type { DataIdentity } from "./directory/data-identity.ts";
@@ -11,7 +12,6 @@ import { DirectoryCapacity } from "./disk/directory-capacity.ts";
 import { diskErrorFrom } from "./disk/disk-error.ts";
 import { volumeOf } from "./disk/volume.ts";
 import { LmdbBranchStore } from "./lmdb/branch-store.ts";
-import { BufferedState } from "./lmdb/buffered-state.ts";
 import type { StateOrigin } from "./lmdb/state-directories.ts";
 import { LmdbStateStore } from "./lmdb/state-store.ts";
 import { createQuickFlush, type Flush, flushOnLoop, flushOnThread } from "./log-file/flush.ts";

@@ -1,14 +1,14 @@
 import { createPrng } from "@kvorum/base";
 import type { StateReader } from "@kvorum/kv";
 import { expect, test, vi } from "vitest";
-import { DirectoryCapacity } from "../disk/directory-capacity.ts";
-import { volumeOf } from "../disk/volume.ts";
-import { BUFFERED_BYTES_MAX } from "../limits.ts";
-import { createTemporaryDirectory } from "../testing/temporary-directory.ts";
 import { BufferedState } from "./buffered-state.ts";
-import { isStateIntact } from "./scrub.ts";
-import { StateDirectories } from "./state-directories.ts";
-import { LmdbStateStore } from "./state-store.ts";
+import { DirectoryCapacity } from "./disk/directory-capacity.ts";
+import { volumeOf } from "./disk/volume.ts";
+import { BUFFERED_BYTES_MAX } from "./limits.ts";
+import { isStateIntact } from "./lmdb/scrub.ts";
+import { StateDirectories } from "./lmdb/state-directories.ts";
+import { LmdbStateStore } from "./lmdb/state-store.ts";
+import { createTemporaryDirectory } from "./testing/temporary-directory.ts";
 
 const KEYS = 40;
 

@@ -9,10 +9,10 @@
 import { broken, compareBytes, mustExist, successorOf } from "@kvorum/base";
 import type { StateReader, StateTable, StateWriter } from "@kvorum/kv";
 import type { StateInstall, StateSnapshot, StateStore, StateUsage } from "@kvorum/replica";
-import { BUFFERED_BYTES_MAX } from "../limits.ts";
-import { OrderedTree, type TreeRange } from "../memory/ordered-tree.ts";
-import { assertStateKey } from "../state-guard.ts";
-import type { LmdbStateStore } from "./state-store.ts";
+import { BUFFERED_BYTES_MAX } from "./limits.ts";
+import type { LmdbStateStore } from "./lmdb/state-store.ts";
+import { OrderedTree, type TreeRange } from "./memory/ordered-tree.ts";
+import { assertStateKey } from "./state-guard.ts";
 
 type Pair = readonly [key: Uint8Array, value: Uint8Array];
 type Changes = Readonly<Partial<Record<StateTable, OrderedTree>>>;
