@@ -45,8 +45,14 @@ export class Project implements Disposable {
     return this;
   }
 
-  start([program = "", ...words]: readonly string[]): ChildProcess {
-    const env = { ...process.env, PATH: this.#path, XDG_STATE_HOME: join(this.#root, "state"), NO_COLOR: "1" };
+  start([program = "", ...words]: readonly string[], variables: NodeJS.ProcessEnv = {}): ChildProcess {
+    const env = {
+      ...process.env,
+      ...variables,
+      PATH: this.#path,
+      XDG_STATE_HOME: join(this.#root, "state"),
+      NO_COLOR: "1",
+    };
     const child = spawn(program, words, { cwd: this.directory, env, stdio: ["ignore", "pipe", "pipe"] });
     onTestFinished(() => void child.kill());
     return child;

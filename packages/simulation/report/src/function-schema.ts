@@ -47,7 +47,7 @@ export const functionSchema = z
     /** Those operations by the `file:line` of their first lost write. */
     lostAt: z.array(z.strictObject({ place: z.string().nullable(), count: countOf }).readonly()).readonly(),
     exceptions: z.array(exceptionSchema).readonly(),
-    /** The operations that returned a Response, by its status; absent if none did. */
+    /** The responses that the operations got or returned, by their status; absent if there were none. */
     statuses: z.record(z.string(), countOf).readonly().optional(),
     /**
      * The longest sequence of calls that the median operation waited for: of any calls, of commits and strong reads, and of those and

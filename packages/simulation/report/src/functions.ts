@@ -9,7 +9,7 @@ import { EPISODES_SHOWN_MAX, PERCENTILE_SAMPLES_MIN } from "./limits.ts";
 import { comparedPhasesOf } from "./medians.ts";
 import { endedIn, type Percentile } from "./metrics.ts";
 import type { Report } from "./report.ts";
-import { findResult } from "./results.ts";
+import { findResult, functionRowsOf } from "./results.ts";
 
 interface FunctionsTable {
   readonly head: readonly string[];
@@ -20,7 +20,7 @@ interface FunctionsTable {
 
 /** Null without function workloads. A run with several phases has a row for each, since one for the whole run would hide what changed. */
 export function functionsTable(report: Report): FunctionsTable | null {
-  const { functions = [] } = report;
+  const functions = functionRowsOf(report);
   const phases = comparedPhasesOf(report);
   const hasP99 = (phases.length > 0 ? phases.flatMap((it) => it.functions ?? []) : functions).some(
     (row) => row.functionMs.count + row.failed >= PERCENTILE_SAMPLES_MIN.p99,
@@ -50,8 +50,8 @@ export function functionsTable(report: Report): FunctionsTable | null {
   return functions.length === 0 ? null : { head, labels: labels.length, rows };
 }
 
-function hasConflicts({ functions = [] }: Report): boolean {
-  return functions.some(({ conflicts = 0 }) => conflicts > 0);
+function hasConflicts(report: Report): boolean {
+  return functionRowsOf(report).some(({ conflicts = 0 }) => conflicts > 0);
 }
 
 /** One line per function that returned a Response, over all regions. */
@@ -70,14 +70,16 @@ export function statusLines({ functions = [] }: Report): readonly string[] {
 }
 
 /** The functions that failed, the highest share first; empty if none did. */
-export function failedFunctionsParagraphs({ functions = [] }: Report): readonly {
+export function failedFunctionsParagraphs(report: Report): readonly {
   readonly headline: string;
   readonly detail: string;
   readonly results: readonly CitedResult[];
 }[] {
   const cite = new Citations();
   const percentOf = (row: FunctionMetrics): number => (100 * row.failed) / endedIn([row]);
-  const failing = functions.filter(({ failed }) => failed > 0).sort((a, b) => percentOf(b) - percentOf(a));
+  const failing = functionRowsOf(report)
+    .filter(({ failed }) => failed > 0)
+    .sort((a, b) => percentOf(b) - percentOf(a));
   const [headline, ...others] = failing.slice(0, EPISODES_SHOWN_MAX).map((row) => {
     const { name, region, failed, commits = 0, conflicts = 0 } = row;
     const cited = (field: string, value: number): number =>
@@ -94,8 +96,10 @@ export function failedFunctionsParagraphs({ functions = [] }: Report): readonly 
 }
 
 /** One line per function and kind of exception, with the first that occurred in any region. */
-export function exceptionLines({ functions = [] }: Report): readonly string[] {
-  const all = functions.flatMap(({ name, region, exceptions }) => exceptions.map((it) => ({ ...it, name, region })));
+export function exceptionLines(report: Report): readonly string[] {
+  const all = functionRowsOf(report).flatMap(({ name, region, exceptions }) =>
+    exceptions.map((it) => ({ ...it, name, region })),
+  );
   return [...Map.groupBy(all, ({ name, kind, place }) => JSON.stringify([name, kind, place])).values()].flatMap(
     (same) => {
       const [first] = same.toSorted((a, b) => a.firstAtMs - b.firstAtMs);
@@ -108,8 +112,8 @@ export function exceptionLines({ functions = [] }: Report): readonly string[] {
 }
 
 /** Such as `8 acknowledged checkout operations (orders.ts:31)`; empty if no function lost a write. */
-export function lostFunctionsText({ functions = [] }: Report, cite: Citations): string {
-  const losing = functions.filter(({ lost }) => lost > 0);
+export function lostFunctionsText(report: Report, cite: Citations): string {
+  const losing = functionRowsOf(report).filter(({ lost }) => lost > 0);
   return formatList(
     [...Map.groupBy(losing, ({ name }) => name)].map(([name, rows]) => {
       const lost = rows.reduce((sum, row) => sum + row.lost, 0);

@@ -291,6 +291,8 @@ export const reportSchema = z
     workloads: z.array(workloadRowSchema).readonly(),
     /** Absent without function workloads. */
     functions: z.array(functionSchema).readonly().optional(),
+    /** The queue handlers and cron jobs of a script, over the whole run. Absent if none ran. */
+    jobs: z.array(functionSchema).readonly().optional(),
     /** Set beside `functions`, except by release 0.7, which counted each call of a function as an operation. */
     otherOperations: z.array(otherOperationsSchema).readonly().optional(),
     series: seriesSchema,
@@ -329,6 +331,7 @@ export type Measured = Pick<
   | "failovers"
   | "workloads"
   | "functions"
+  | "jobs"
   | "otherOperations"
   | "series"
   | "servedBy"

@@ -2,7 +2,7 @@
 // and tables and sentences show it, so none of them can take an estimate for an exact number.
 import type { Distribution } from "@kvorum/measurements";
 import type { Bounds } from "./bounds.ts";
-import type { FunctionMetrics } from "./function-schema.ts";
+import type { FunctionMetrics, FunctionRow } from "./function-schema.ts";
 import {
   CLUSTER_METRICS,
   distributionOf,
@@ -54,11 +54,16 @@ export function findResult(report: Measured, name: string, scope: Partial<Result
   return results.get(keyOf(name, { ...WHOLE_RUN, ...scope }));
 }
 
+/** The rows of a script's function workloads, and then those of its queue handlers and cron jobs. */
+export function functionRowsOf({ functions = [], jobs = [] }: Measured): readonly FunctionRow[] {
+  return [...functions, ...jobs];
+}
+
 /** The results of each region that sweeps and seeds summarize. */
 export function regionSummaryOf(report: Measured): readonly Result[] {
   const latencies = REGION_METRICS.flatMap(({ name, isDetail }) => (isDetail ? [] : [`${name}.p50`, `${name}.p99`]));
   // A summary identifies a result by its region and name alone.
-  const ofFunctions = (report.functions ?? []).flatMap(({ name: subject, region }) =>
+  const ofFunctions = functionRowsOf(report).flatMap(({ name: subject, region }) =>
     ["functionMs.p50", "functionMs.p99", "function.failedPercent", "function.lost"]
       .flatMap((name) => findResult(report, name, { region, subject }) ?? [])
       .map((result) => ({ ...result, name: `${subject} ${result.name}` })),
@@ -95,7 +100,7 @@ function resultsOf(report: Measured): readonly Result[] {
       ...rowsOf(OPERATION_TOTALS, part.regions, { phase: part.name }),
       ...linkResults(report, part, part.name),
     ]),
-    ...[{ name: "", functions: report.functions }, ...phases].flatMap(({ name: phase, functions = [] }) => [
+    ...[{ name: "", functions: functionRowsOf(report) }, ...phases].flatMap(({ name: phase, functions = [] }) => [
       ...functions.flatMap((row) => functionResults(row, phase)),
       ...[...Map.groupBy(functions, ({ name }) => name)].flatMap(([subject, rows]) =>
         rowsOf(FUNCTION_COUNTS, rows, { phase, subject }),

@@ -94,6 +94,8 @@ export const FUNCTION_GRACE_MS = 30_000;
 export const SCRIPT_HOOK_MS_MAX = 300_000;
 /** The queues count as drained when no handler has run for this long, in ms: several of the longest round trips. */
 export const QUEUE_IDLE_MS = 2_000;
+/** How long a run waits for the retry of a failed job after the load. It covers the first three of the default backoff schedule. */
+export const JOB_RETRY_MS = 6_000;
 /** Kinds of exception that a report lists per function and region. More would not be read. */
 export const EXCEPTION_KINDS_MAX = 10;
 /** An assertion's message may hold two whole objects, and a report shows it in one line. */

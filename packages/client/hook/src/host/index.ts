@@ -5,6 +5,13 @@ export { replaceNodeClocks } from "./node-clocks.ts";
 export { interceptRealWork, type RealWork, type RealWorkTracker } from "./real-work.ts";
 export type { ApplicationClock } from "./replace-clocks.ts";
 export { interceptCalls, replaceProperties } from "./replace-properties.ts";
-export { HANDLE_ROUTER, installRoutedOpenKv, interceptOpenKv, ROUTED_STORES } from "./routed-stores.ts";
+export {
+  databaseOf,
+  HANDLE_ROUTER,
+  installRoutedOpenKv,
+  interceptOpenKv,
+  ROUTED_STORES,
+  routedStores,
+} from "./routed-stores.ts";
 export type { Route } from "./router.ts";
-export { hostStores } from "./stores.ts";
+export { hostStores, type Store } from "./stores.ts";

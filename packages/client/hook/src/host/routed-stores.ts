@@ -13,15 +13,20 @@ const NATIVE_METHODS = ["get", "getMany", "list", "set", "delete", "atomic", "en
 /** The router of all routed handles. */
 export const HANDLE_ROUTER: HandleRouter = new HandleRouter();
 
-export const ROUTED_STORES: StoreHost = {
-  takes: (entry) => entry !== "address",
-  openHandle: async (store) => new RoutedBackend(HANDLE_ROUTER, databaseOf(store, "")),
-  openParts: async (store, name) => new RoutedBackend(HANDLE_ROUTER, databaseOf(store, name)).toParts(),
-};
+export const ROUTED_STORES = routedStores(databaseOf);
 
 const NativeKv: { readonly prototype: object } | undefined = Reflect.get(globalThis, "Deno")?.Kv;
 let current: AbortController | undefined;
 let memoryDatabases = 0;
+
+/** @param choose the database of a store, as `databaseOf` gives it */
+export function routedStores(choose: typeof databaseOf): StoreHost {
+  return {
+    takes: (entry) => entry !== "address",
+    openHandle: async (store) => new RoutedBackend(HANDLE_ROUTER, choose(store, "")),
+    openParts: async (store, name) => new RoutedBackend(HANDLE_ROUTER, choose(store, name)).toParts(),
+  };
+}
 
 /** From now on Deno.openKv() returns handles that follow routeOpenKv(). */
 export function installRoutedOpenKv(): void {
@@ -48,7 +53,7 @@ export function interceptOpenKv(routing: AbortController): (route: Route) => voi
 }
 
 /** @param name of a database within the store; empty for its default database */
-function databaseOf(store: Store, name: string): string {
+export function databaseOf(store: Store, name: string): string {
   if (store.kind === "default") {
     return name;
   }

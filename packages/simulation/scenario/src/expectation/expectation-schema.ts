@@ -84,7 +84,10 @@ const operationsExpectation = z
   })
   .readonly();
 
-const functionFields = { workload: functionNameText.describe("the name of a function workload"), ...regionFields };
+const functionFields = {
+  workload: functionNameText.describe("the name of a function workload, queue-handler, or cron-NAME"),
+  ...regionFields,
+};
 
 const functionLatencyExpectation = distributionExpectation
   .unwrap()
@@ -95,6 +98,23 @@ const functionCountExpectation = z
   .strictObject({
     metric: z.enum(namesOf(FUNCTION_COUNTS)).describe("a count of a function workload"),
     ...functionFields,
+    region: optionalRegion,
+    ...boundFields,
+  })
+  .readonly();
+
+const STATUS_RULE = "an HTTP status such as 401, or a class such as 4xx";
+
+const functionStatusExpectation = z
+  .strictObject({
+    metric: z.literal("function.statusPercent").describe("the share of a function workload's responses with a status"),
+    workload: functionFields.workload,
+    status: z
+      .union(
+        [z.int().min(100).max(599), z.string().regex(/^[1-5](?:xx|\d\d)$/, `expected ${STATUS_RULE}`)],
+        `expected ${STATUS_RULE}`,
+      )
+      .describe(STATUS_RULE),
     region: optionalRegion,
     ...boundFields,
   })
@@ -221,6 +241,7 @@ const metricExpectation = z
     operationsExpectation,
     functionLatencyExpectation,
     functionCountExpectation,
+    functionStatusExpectation,
     visibilityExpectation,
     exposureExpectation,
     recoveryExpectation,

@@ -29,6 +29,10 @@ export function findExpected(expectation: Expectation, report: Measured): Result
       ? { name: metric, ...scope, ...visibleShare(row, expectation.after) }
       : undefined;
   }
+  if (metric === "function.statusPercent") {
+    const percent = findStatusPercent(expectation, report);
+    return percent === undefined ? undefined : { name: metric, ...scope, ...exactly(percent) };
+  }
   const found = findResult(report, "percentile" in expectation ? `${metric}.${expectation.percentile}` : metric, scope);
   if (found !== undefined || (metric !== "operations.errors" && metric !== "outages.count")) {
     return found;
@@ -57,6 +61,19 @@ function subjectOf(expectation: Expectation): string {
     return "count" in expectation ? `${expectation.workload} ${expectation.count}` : expectation.workload;
   }
   return ("code" in expectation ? expectation.code : "fault" in expectation ? expectation.fault : undefined) ?? "";
+}
+
+/** Undefined without a response. */
+function findStatusPercent(
+  { workload, region, status }: Extract<Expectation, { readonly metric: "function.statusPercent" }>,
+  { functions = [] }: Measured,
+): number | undefined {
+  const counts = functions
+    .filter((row) => row.name === workload && row.region === (region ?? row.region))
+    .flatMap(({ statuses = {} }) => Object.entries(statuses));
+  const prefix = String(status).replace("xx", "");
+  const matching = sumOf(counts, ([found, count]) => (found.startsWith(prefix) ? count : 0));
+  return counts.length === 0 ? undefined : (100 * matching) / sumOf(counts, ([, count]) => count);
 }
 
 /** The last point of P(visible after t) at or before t. It counts all probes, including those never seen. */

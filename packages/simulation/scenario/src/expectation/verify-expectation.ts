@@ -280,6 +280,7 @@ function nameOf(expectation: Expectation): string {
     "from" in expectation ? `${expectation.from} → ${expectation.to}` : undefined,
     "phase" in expectation && expectation.phase !== undefined ? `in ${expectation.phase}` : undefined,
     "workload" in expectation && expectation.metric !== "workload" ? expectation.workload : undefined,
+    "status" in expectation ? expectation.status : undefined,
     expectation.metric === "workload"
       ? `${expectation.workload} ${expectation.count}`
       : expectation.metric === "timeAboveMs"

@@ -8,8 +8,9 @@ interface Registration {
   /** Undefined outside a copy. */
   readonly region: string | undefined;
   readonly signal: AbortSignal | undefined;
-  /** In the async context of its copy. */
   readonly handler: () => unknown;
+  /** Runs a function in the async context of its copy. */
+  readonly inContext: ReturnType<typeof AsyncLocalStorage.snapshot>;
 }
 
 interface Job {
@@ -25,7 +26,11 @@ export interface CronRun {
   /** Returns early when the run has ended. */
   readonly sleep: (durationMs: number) => Promise<void>;
   readonly primaryRegion: () => string;
-  readonly onFailure: (name: string, thrown: unknown) => void;
+  /** Runs one attempt, and rejects if it fails. The retries have the same id. */
+  readonly attempt: (
+    job: { name: string; region: string | undefined; id: object },
+    work: () => unknown,
+  ) => Promise<void>;
 }
 
 export class CronJobs {
@@ -47,7 +52,7 @@ export class CronJobs {
       registrations: [],
     };
     const region = scriptContext.getStore()?.copy?.region;
-    job.registrations.push({ region, signal, handler: AsyncLocalStorage.bind(() => handler()) });
+    job.registrations.push({ region, signal, handler: () => handler(), inContext: AsyncLocalStorage.snapshot() });
     const run = this.#run;
     if (run !== undefined && !this.#jobs.has(key)) {
       void outsideScript(() => runOnSchedule(job, run));
@@ -76,13 +81,13 @@ async function runOnSchedule(job: Job, run: CronRun): Promise<void> {
 }
 
 async function runWithRetries({ name, backoffMs, registrations }: Job, run: CronRun): Promise<void> {
+  const id = {};
   for (const delayMs of [...backoffMs, 0]) {
     const active = registrations.filter(({ signal }) => !signal?.aborted && !run.ended.aborted);
+    const chosen = active.find(({ region }) => region === run.primaryRegion()) ?? active[0];
     try {
-      await (active.find(({ region }) => region === run.primaryRegion()) ?? active[0])?.handler();
-      return;
-    } catch (thrown) {
-      run.onFailure(name, thrown);
+      return await chosen?.inContext(() => run.attempt({ name, region: chosen.region, id }, chosen.handler));
+    } catch {
       await run.sleep(delayMs);
     }
   }

@@ -4,7 +4,16 @@ import { escapeControls, KvorumError } from "@kvorum/base";
 import { callSiteOfStack } from "@kvorum/sdk";
 import { EXCEPTION_TEXT_CHARS_MAX } from "../limits.ts";
 import { PLACE_FRAMES_MAX } from "./limits.ts";
-import type { DescribedException } from "./task.ts";
+
+export interface DescribedException {
+  /** Exceptions of one kind at one place are reported together. */
+  readonly kind: string;
+  /** One line. */
+  readonly text: string;
+  /** The innermost `file:line` in the user's files, or else in a library. */
+  readonly place: string | null;
+  readonly isAssertion: boolean;
+}
 
 export function describeException(thrown: unknown): DescribedException {
   if (!(thrown instanceof Error)) {

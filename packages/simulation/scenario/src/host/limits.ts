@@ -21,6 +21,21 @@ export const COPY_START_REAL_MS_MIN = 5_000;
 /** A copy that is still starting this long after its last call is taken to await its server or its queue listener. */
 export const COPY_IDLE_MS = 1_000;
 
+/** A copy that listens and is idle for this long counts as started. It allows for a short sleep before a module's exports. */
+export const COPY_SERVING_IDLE_MS = 3_000;
+
+/** How long app.fetch waits for a server that starts after its module has ended. Less than an operation may take after the load. */
+export const SERVER_START_MS_MAX = 25_000;
+
+/** As in fetch(). */
+export const REDIRECTS_MAX = 20;
+
+/** The chunks of a response that are kept for a client that does not read them. An endless body would otherwise fill the memory. */
+export const RESPONSE_CHUNKS_BUFFERED_MAX = 100_000;
+
+/** The stores that a report names. An application may open one for each user. */
+export const STORES_SHOWN_MAX = 10;
+
 /** The delays before the retries of a failed cron job, as in Deno. */
 export const CRON_BACKOFF_MS: readonly number[] = [100, 1_000, 5_000, 30_000, 60_000];
 

@@ -2,7 +2,7 @@
 // region's copy of the application. A module passes its query on to those that it imports, also later. Packages are evaluated once.
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import module, { type LoadHookSync, type ModuleHooks, type ResolveFnOutput, type ResolveHookSync } from "node:module";
-import { relative } from "node:path";
+import { relative, resolve as resolvePath } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { codeOf } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
@@ -31,6 +31,7 @@ const queriesByUrl = new Map<string, string | undefined>();
 const requested = new Set<string>();
 /** Also those of kvorum and of the runtime. */
 const resolvedUrls = new Set<string>();
+let scriptFile = "";
 let scriptQuery = "";
 /** Not in the async context: Deno resolves nested imports in that of an earlier import. */
 let startingQuery: string | undefined;
@@ -47,12 +48,20 @@ export function hasLoadedPackages(): boolean {
   return hasPackages;
 }
 
+/** Whether a `file:line` is in the latest script, or in one of its own imports beside an `application`. */
+export function isScriptLine(place: string | null): boolean {
+  const file = resolvePath(place?.replace(/(?:\?.*)?:\d+$/, "") ?? "");
+  const { byScript, asApplication } = importedFiles;
+  return file === scriptFile || (asApplication.size > 0 && byScript.has(file) && !asApplication.has(file));
+}
+
 /** `kvorum` and its subpaths resolve to the running command's own, so the file needs no local installation. */
 export async function importScriptModule(file: string): Promise<unknown> {
   scriptQuery = nextQuery("import");
   importedFiles.byScript.clear();
   importedFiles.asApplication.clear();
-  const url = withQuery(pathToFileURL(realpathSync(file)).href, scriptQuery);
+  scriptFile = realpathSync(file);
+  const url = withQuery(pathToFileURL(scriptFile).href, scriptQuery);
   queriesByUrl.set(url, scriptQuery);
   resolvedUrls.add(url);
   try {

@@ -1,30 +1,41 @@
-// A copy of an application expects a process of its own. These patches keep it from taking the ports, signals and exit code of kvorum's.
+// A script and the copies of its application expect a process of their own. These patches keep them from taking the ports, signals,
+// uncaught exceptions and exit code of kvorum's.
 import { Server } from "node:net";
 import process from "node:process";
 import { interceptCalls, replaceProperties } from "@kvorum/hook/host";
 import { type Copy, outsideScript, scriptContext } from "./context.ts";
-import { capturePlace } from "./describe-exception.ts";
-import { MemoryConnection, MemoryListener } from "./memory-listener.ts";
+import { listenInMemory, MemoryConnection, serveInMemory } from "./deno-servers.ts";
+import { startInMemory } from "./node-servers.ts";
 
-const DENO_PORT_DEFAULT = 8000;
+/** A handler of these would hide an exception from the report. */
+const CRASH_EVENT = /^(?:uncaughtException|unhandledRejection)$/;
+/** A copy's handler of these would close the store, or set the exit code, while kvorum shuts down. */
+const SHUTDOWN_EVENT = /^(?:SIG|exit$|beforeExit$|(?:before)?unload$)/;
 
 const inScript = interceptCalls(() => scriptContext.getStore());
 const inCopy = interceptCalls(() => scriptContext.getStore()?.copy);
-const inStartingCopy = interceptCalls(() => scriptContext.getStore()?.copy?.isStarting || undefined);
 
-export function patchProcess(): void {
+/** @param report takes an uncaught exception or rejection, and returns false if it is not the script's */
+export function patchProcess(report: (thrown: unknown) => boolean): void {
   const deno: object | undefined = "deno" in process.versions ? Reflect.get(globalThis, "Deno") : undefined;
   patchServers(deno);
+  catchUncaught(deno, report);
   for (const target of [process, deno]) {
-    inCopy(target, "exit", (_, { values: [code = 0] }) => {
-      throw new Error(`the application exited with code ${code}`);
+    inScript(target, "exit", ({ task, copy }, { values: [code = 0] }) => {
+      const error = new Error(`the ${copy === undefined ? "script" : "application"} exited with code ${code}`);
+      // A framework may catch it.
+      task.fail(error);
+      throw error;
     });
   }
-  // A shutdown handler would close the store, or exit, while the run handles Ctrl-C.
-  inStartingCopy(deno, "addSignalListener", () => {});
-  for (const name of ["on", "addListener", "prependListener"]) {
-    inStartingCopy(process, name, (_, { values: [event], real }) =>
-      String(event).startsWith("SIG") ? process : real(),
+  inCopy(deno, "addSignalListener", () => {});
+  inCopy(globalThis, "addEventListener", (_, { values: [event], real }) =>
+    SHUTDOWN_EVENT.test(String(event)) ? undefined : real(),
+  );
+  inScript(process, "setUncaughtExceptionCaptureCallback", () => {});
+  for (const name of ["on", "addListener", "prependListener", "removeAllListeners"]) {
+    inScript(process, name, ({ copy }, { values: [event = "uncaughtException"], real }) =>
+      CRASH_EVENT.test(String(event)) || (copy !== undefined && SHUTDOWN_EVENT.test(String(event))) ? process : real(),
     );
   }
   // The ids of virtual timers are negative.
@@ -38,16 +49,40 @@ export function patchProcess(): void {
   replaceProperties(globalThis, { BroadcastChannel: Channel });
 }
 
+function catchUncaught(deno: object | undefined, report: (thrown: unknown) => boolean): void {
+  // These listeners precede the application's.
+  for (const type of deno === undefined ? [] : ["error", "unhandledrejection"]) {
+    (globalThis as unknown as EventTarget).addEventListener(type, (event) => {
+      if (report(Reflect.get(event, type === "error" ? "error" : "reason"))) {
+        event.preventDefault();
+        event.stopImmediatePropagation();
+      }
+    });
+  }
+  // Node also calls it for a rejection without a handler.
+  const onUncaught = (thrown: unknown): void => {
+    if (!report(thrown) && process.listenerCount("uncaughtException") === 1) {
+      process.off("uncaughtException", onUncaught);
+      process.nextTick(() => {
+        throw thrown;
+      });
+    }
+  };
+  if (deno === undefined) {
+    process.on("uncaughtException", onUncaught);
+  }
+}
+
 /** A server that the script itself starts, such as a mock, is real. It runs on real time, since virtual time waits for its responses. */
 function patchServers(deno: object | undefined): void {
   const replace = (
     target: object | undefined,
     name: string,
-    idle: (copy: Copy, self: unknown, values: readonly unknown[]) => unknown,
+    inMemory: (copy: Copy, values: readonly unknown[], self: unknown) => unknown,
   ): void =>
     inScript(target, name, ({ copy, task, environment }, { self, values, real }) => {
       if (copy !== undefined && task.isApplication) {
-        return idle(copy, self, values);
+        return inMemory(copy, values, self);
       }
       // A library such as supertest starts one for each request, and continues in its events.
       if (task.discard !== undefined) {
@@ -55,50 +90,11 @@ function patchServers(deno: object | undefined): void {
       }
       return outsideScript(real);
     });
-  replace(deno, "serve", (copy, _, [options, second]) => {
-    copy.handler = [options, second, Object(options).handler].find((given) => typeof given === "function");
-    const server = { ...idleListener(options), finished: copy.released("Deno.serve"), shutdown: async () => {} };
-    Object(options).onListen?.(server.addr);
-    return server;
-  });
-  for (const name of ["listen", "listenTls"]) {
-    replace(deno, name, (copy, _, [options]) => {
-      const place = capturePlace()() ?? "an unknown line";
-      const listener = new MemoryListener(
-        new TypeError(
-          `app.fetch found no handler: ${place} uses Deno.${name} without Deno.serveHttp, or awaits its loop at the top of a module; export the handler and call it`,
-        ),
-      );
-      copy.handler ??= (request) => listener.fetch(request);
-      const released = copy.released(`Deno.${name}`);
-      return {
-        ...idleListener(options),
-        accept: () => listener.accept(),
-        [Symbol.asyncIterator]: () => listener.iterator(released),
-      };
-    });
-  }
+  replace(deno, "serve", serveInMemory);
+  replace(deno, "listen", listenInMemory);
+  replace(deno, "listenTls", listenInMemory);
   inScript(deno, "serveHttp", (_, { values: [socket], real }) =>
     socket instanceof MemoryConnection ? socket : real(),
   );
-  replace(Server.prototype, "listen", (_, self, values) => {
-    const server = self as Server;
-    server.address = () => ({
-      address: "127.0.0.1",
-      family: "IPv4",
-      port: Number(Object(values[0]).port ?? values[0]) || 0,
-    });
-    const callback = values.at(-1);
-    if (typeof callback === "function") {
-      server.once("listening", () => callback.call(server));
-    }
-    process.nextTick(() => server.emit("listening"));
-    return server;
-  });
-}
-
-function idleListener(options: unknown): { readonly addr: object } {
-  const { hostname = "0.0.0.0", port = DENO_PORT_DEFAULT } = Object(options);
-  const methods = ["ref", "unref", "close", Symbol.dispose, Symbol.asyncDispose].map((name) => [name, () => {}]);
-  return { addr: { transport: "tcp", hostname, port }, ...Object.fromEntries(methods) };
+  replace(Server.prototype, "listen", (copy, values, self) => startInMemory(copy, self as Server, values));
 }

@@ -1,24 +1,29 @@
 // Hosts the code of one script, from its import to the end of its run. On virtual time its clocks, timers and random values are the
 // run's. Its stores follow the calling workload, and what it throws outside its own promise is its failure.
 import { syncBuiltinESMExports } from "node:module";
-import { createPrng, type Prng } from "@kvorum/base";
+import { createPrng, mustExist, type Prng } from "@kvorum/base";
 import type { Cluster } from "@kvorum/cluster";
 import {
   type ApplicationRandom,
   hostEnvironment,
   hostStores,
   interceptRealWork,
-  ROUTED_STORES,
   replaceNodeClocks,
   replaceProperties,
+  routedStores,
+  type Store,
 } from "@kvorum/hook/host";
+import { isApplicationSite } from "@kvorum/sdk";
+import { ApplicationStores } from "./application-stores.ts";
 import { type Copy, outsideScript, type ScriptContext, type ScriptEnvironment, scriptContext } from "./context.ts";
 import { CronJobs } from "./cron-jobs.ts";
-import { registerModuleHooks } from "./modules.ts";
+import { capturePlace, describeException } from "./describe-exception.ts";
+import { isScriptLine, registerModuleHooks } from "./modules.ts";
 import { patchProcess } from "./process-patches.ts";
 import { RealWaits } from "./real-waits.ts";
 import { ScriptClock } from "./script-clock.ts";
 import type { Task } from "./task.ts";
+import { TaskRequests } from "./task-requests.ts";
 
 interface HostedRun {
   readonly cluster: Pick<Cluster, "clock">;
@@ -27,8 +32,8 @@ interface HostedRun {
   readonly task: Task;
 }
 
-const STORES: typeof ROUTED_STORES = {
-  ...ROUTED_STORES,
+const STORES: ReturnType<typeof routedStores> = {
+  ...routedStores(databaseFor),
   // A script may open an address on purpose, while an application's address is that of its real cluster.
   takes: (entry) => (entry === "address" ? scriptContext.getStore()?.copy : scriptContext.getStore()) !== undefined,
 };
@@ -39,13 +44,16 @@ const IMPORT_SEED = 0;
 let isPatched = false;
 /** Of the script that was imported last, until a run takes it. */
 let imported: ScriptHost | undefined;
+/** Of the run in progress. It gets the exceptions that have lost their task. */
+let runTask: Task | undefined;
 
 export class ScriptHost implements ScriptEnvironment {
   readonly cronJobs = new CronJobs();
+  readonly stores = new ApplicationStores();
+  readonly otherRequests = new TaskRequests(() => {});
   readonly waits: RealWaits | undefined;
   readonly clock: ScriptClock | undefined;
   random: ApplicationRandom | undefined;
-  /** Whether it imported the script. */
   hasImported = false;
   readonly #mode: Cluster["mode"];
   /** Thrown outside the promise of the import, before the run. */
@@ -79,8 +87,8 @@ export class ScriptHost implements ScriptEnvironment {
   async import(load: () => Promise<unknown>): Promise<unknown> {
     prepareProcess();
     try {
-      const exports = await scriptContext.run(this.#importContext, load);
       this.hasImported = true;
+      const exports = await scriptContext.run(this.#importContext, load);
       imported = this;
       return exports;
     } finally {
@@ -90,12 +98,17 @@ export class ScriptHost implements ScriptEnvironment {
 
   attach({ cluster: { clock }, seed, task }: HostedRun): void {
     this.#importContext.task = task;
+    runTask = task;
     this.random &&= randomOf(createPrng(seed, "script"));
     this.waits?.attach(clock, task.ended);
     this.clock?.attach(clock, task);
     for (const thrown of this.#earlyFailures) {
       task.fail(thrown);
     }
+  }
+
+  detach(): void {
+    runTask = undefined;
   }
 
   addCronJob(parameters: readonly unknown[]): void {
@@ -135,9 +148,8 @@ export function prepareProcess(): void {
   );
   replaceNodeClocks(findClock);
   interceptRealWork(() => findEnvironment()?.waits);
-  patchProcess();
+  patchProcess(reportUncaught);
   syncBuiltinESMExports();
-  process.on("uncaughtException", onUncaught);
 }
 
 function findEnvironment(): ScriptEnvironment | undefined {
@@ -153,15 +165,17 @@ function randomOf(prng: Prng): ApplicationRandom {
   return { float: () => (prng.float() + prng.float() / 2 ** 32) % 1, streamFor: () => prng };
 }
 
-/** Also called for a rejection without a handler. */
-function onUncaught(thrown: unknown): void {
-  const task = scriptContext.getStore()?.task;
-  if (task !== undefined) {
-    task.fail(thrown);
-  } else if (process.listenerCount("uncaughtException") === 1) {
-    process.off("uncaughtException", onUncaught);
-    process.nextTick(() => {
-      throw thrown;
-    });
-  }
+function reportUncaught(thrown: unknown): boolean {
+  // The runtime calls some callbacks without their async context, so a line of the user's files also counts.
+  const { place } = describeException(thrown);
+  const task = scriptContext.getStore()?.task ?? (place !== null && isApplicationSite([place]) ? runTask : undefined);
+  task?.fail(thrown);
+  return task !== undefined;
+}
+
+function databaseFor(store: Store, name: string): string {
+  const { environment, copy } = mustExist(scriptContext.getStore(), "the code that opens a store");
+  const isApplication = (): boolean =>
+    (copy !== undefined || environment.hasImported) && !isScriptLine(capturePlace()());
+  return environment.stores.open(store, name, copy, isApplication);
 }

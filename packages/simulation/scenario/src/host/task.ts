@@ -2,6 +2,8 @@
 // Whatever that code starts, also asynchronously, belongs to the task.
 import type { ErrorCode, Region } from "@kvorum/base";
 import type { OperationKind } from "../recording/operation-kind.ts";
+import type { DescribedException } from "./describe-exception.ts";
+import type { TaskRequests } from "./task-requests.ts";
 
 export interface Task {
   /** Once it is aborted, the task's timers on virtual time no longer fire. */
@@ -9,6 +11,8 @@ export interface Task {
   /** Receives what the task throws outside its own promise, such as in a timer. */
   readonly fail: (thrown: unknown) => void;
   readonly calls: CallSink;
+  /** Present if a failed request fails the task. */
+  readonly requests?: TaskRequests;
   /** Keeps its latency out of the results, since it includes a real wait. @returns whether it was being measured */
   readonly discard?: (wait: RealWait) => boolean;
   /** It is the top of an application's modules, and what that starts. */
@@ -48,16 +52,6 @@ export interface Call {
   readonly versionstamp: string | null;
   /** The `file:line` of such a commit or of a failed call, if the client captures call sites. Formatting it for all calls would be slow. */
   readonly place: string | null;
-}
-
-export interface DescribedException {
-  /** Exceptions of one kind at one place are reported together. */
-  readonly kind: string;
-  /** One line. */
-  readonly text: string;
-  /** The innermost `file:line` in the user's files, or else in a library. */
-  readonly place: string | null;
-  readonly isAssertion: boolean;
 }
 
 /** As a failed check shows it. */

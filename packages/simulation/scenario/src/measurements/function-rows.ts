@@ -9,6 +9,7 @@ import {
   requireExamined,
   type Scheduling,
 } from "@kvorum/report";
+import { exceptionText } from "../host/task.ts";
 import { CDF_POINTS, OPERATION_TIMEOUT_MS } from "../limits.ts";
 import type { MissingWrites } from "../recording/acknowledged-writes.ts";
 import type { FunctionOperation, FunctionRecord } from "../recording/function-record.ts";
@@ -24,6 +25,19 @@ export interface FunctionFindings {
 /** Of the recorded phases. Lost writes are those of the whole run, as in the durability check. */
 export function functionRow(record: FunctionRecord, findings: FunctionFindings): FunctionRow {
   const operations = record.operations.filter(({ intendedAtMs }) => findings.recorder.isRecorded(intendedAtMs));
+  return rowOf(record, operations, findings);
+}
+
+/** Of the whole run: a job also runs for the setup and after the load. */
+export function jobRow(record: FunctionRecord, findings: FunctionFindings): FunctionRow {
+  return rowOf(record, record.operations, findings);
+}
+
+function rowOf(
+  record: FunctionRecord,
+  operations: readonly FunctionOperation[],
+  findings: FunctionFindings,
+): FunctionRow {
   const places = [...lostOperationsOf(record, findings.lost).values()];
   const { shown } = durationsOf(operations);
   const metrics = metricsOf(record, operations, findings);
@@ -68,20 +82,32 @@ export function functionChecks(records: readonly FunctionRecord[], recorder: Run
   });
 }
 
+/** A check appears only to fail. Any copy may get a message, so the regions count together. */
+export function jobChecks(records: readonly FunctionRecord[]): readonly Check[] {
+  return [...Map.groupBy(records, ({ name }) => name)].flatMap(([name, own]) => {
+    const [first] = own.flatMap(({ exceptions }) => exceptions);
+    const ended = own.flatMap(({ operations }) => operations).filter(({ outcome }) => outcome !== "running");
+    return first === undefined || !isBroken(ended)
+      ? []
+      : { name: `job ${name}: it succeeds`, ok: false, detail: `every operation failed: ${exceptionText(first)}` };
+  });
+}
+
 /** Finds a mistake in the script that would otherwise pass. Failures of the cluster are not mistakes: only an expectation fails on them. */
 function findUnmeasured(records: readonly FunctionRecord[], recorder: RunRecorder): string | null {
   const started = records.filter(({ operations }) => operations.length > 0);
-  const broken = started.filter((record) => {
-    const operations = examinedOf(record, recorder);
-    const unexplained = operations.filter((it) => it.outcome === "failed" && it.errorCode === null);
-    return countOf(operations, "succeeded") === 0 && 2 * unexplained.length > operations.length;
-  });
+  const broken = started.filter((record) => isBroken(examinedOf(record, recorder)));
   if (broken.length > 0) {
     return `every operation in ${formatList(broken.map(({ region }) => region))} failed, and failed calls do not explain that`;
   }
   return started.length > 0 && started.every(({ hasUsedCluster }) => !hasUsedCluster)
     ? "it made no call on the cluster: use the client that it is given, or openKv() without an address"
     : null;
+}
+
+function isBroken(operations: readonly FunctionOperation[]): boolean {
+  const unexplained = operations.filter((it) => it.outcome === "failed" && it.errorCode === null);
+  return countOf(operations, "succeeded") === 0 && 2 * unexplained.length > operations.length;
 }
 
 /** The operations of the recorded phases, or all if it has none there. A success in the warm-up says nothing about the results. */
@@ -93,7 +119,7 @@ function examinedOf({ operations }: FunctionRecord, recorder: RunRecorder): read
 function statusesOf(operations: readonly FunctionOperation[]): Pick<FunctionRow, "statuses"> {
   const groups = [
     ...Map.groupBy(
-      operations.flatMap(({ status }) => status ?? []),
+      operations.flatMap(({ statuses }) => statuses),
       String,
     ),
   ];

@@ -31,9 +31,9 @@ export class FunctionOperation {
   /** Those that were acknowledged or had a conflict. */
   commits = 0;
   conflicts = 0;
-  /** Of the Response that it returned. */
-  status: number | null = null;
-  /** Of the latest call that failed, or the reason why the operation was not started. */
+  /** Of its responses. */
+  statuses: readonly number[] = [];
+  /** Of the latest call that the cluster failed, or the reason why the operation was not started. */
   errorCode: ErrorCode | null = null;
   /** Of the latest call that failed. */
   failedCallPlace: string | null = null;
@@ -62,6 +62,7 @@ export class FunctionOperation {
 }
 
 interface CallResult {
+  readonly region: Region;
   readonly intendedAtMs: number;
   readonly endedAtMs: number;
   /** Null if only the leader can serve it. */
@@ -73,6 +74,9 @@ interface CallResult {
   readonly versionstamp: string | null;
   readonly place: string | null;
 }
+
+/** The code of a call that no cluster would accept, such as a sum on a number. It says nothing about the cluster's health. */
+export const INVALID_CALL: ErrorCode = "invalid_argument";
 
 type Exception = Omit<FunctionException, "firstAtMs" | "count">;
 
@@ -103,8 +107,14 @@ export class FunctionRecord {
     return operation;
   }
 
-  addCall(operation: FunctionOperation, call: CallResult, isToPrimary: boolean): void {
-    const { code, versionstamp, place, isConflict = false } = call;
+  /** For an attempt that a retry has replaced. */
+  remove(operation: FunctionOperation): void {
+    this.operations.splice(this.operations.lastIndexOf(operation), 1);
+  }
+
+  addCall(operation: FunctionOperation, call: CallResult, primaryRegion: Region): void {
+    const { code, versionstamp, place, region, servedIn, isConflict = false } = call;
+    const isToPrimary = servedIn === null || (servedIn !== region && servedIn === primaryRegion);
     this.hasUsedCluster = true;
     operation.commits += Number(isConflict || versionstamp !== null);
     operation.conflicts += Number(isConflict);
@@ -113,7 +123,7 @@ export class FunctionRecord {
       operation.addToChains(call);
     }
     if (code !== null) {
-      operation.errorCode = code;
+      operation.errorCode = code === INVALID_CALL ? null : code;
       operation.failedCallPlace = place;
     }
     if (versionstamp !== null) {

@@ -3,6 +3,7 @@
 import { type ErrorCode, mustExist, type Region } from "@kvorum/base";
 import { OPERATION_TIMEOUT_MS } from "../limits.ts";
 import { ClientSeries } from "./client-series.ts";
+import { INVALID_CALL } from "./function-record.ts";
 import { IntervalCounts } from "./interval-counts.ts";
 import type { OperationKind } from "./operation-kind.ts";
 import { RegionRecorder } from "./region-recorder.ts";
@@ -138,7 +139,9 @@ export class RunRecorder {
     const { region, kind, intendedAtMs, endedAtMs, code, operations } = recording;
     const series = this.seriesOf(region);
     const atMs = intendedAtMs - this.#originAtMs;
-    if (code !== null && (kind === "write" || kind === "transaction")) {
+    // Outages and episodes are found here, so a script's own mistake must not count as a failure of the cluster.
+    const isOwnFailure = code === "function_failed" || code === INVALID_CALL;
+    if (code !== null && !isOwnFailure && (kind === "write" || kind === "transaction")) {
       this.failedWrites.push({ region, sentAtMs: intendedAtMs, failedAtMs: endedAtMs, code });
     }
     if (kind !== null) {
@@ -148,8 +151,7 @@ export class RunRecorder {
       series.count("succeeded", atMs, operations);
     } else if (operations === 0) {
       series.count("failedCalls", atMs, 1);
-    } else if (code !== "function_failed") {
-      // Episodes are found in the series, so it must not count a function's own exception as a failure of the cluster.
+    } else if (!isOwnFailure) {
       series.count("failed", atMs, operations);
     }
   }

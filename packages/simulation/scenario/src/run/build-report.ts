@@ -26,7 +26,7 @@ import type { Expectation } from "../expectation/expectation-schema.ts";
 import { type CheckedMetrics, verifyExpectation } from "../expectation/verify-expectation.ts";
 import { exposureSeriesOf } from "../measurements/exposure.ts";
 import { findSaturation } from "../measurements/find-saturation.ts";
-import { functionChecks, functionMetricsIn, functionRow } from "../measurements/function-rows.ts";
+import { functionChecks, functionMetricsIn, functionRow, jobChecks, jobRow } from "../measurements/function-rows.ts";
 import { createPrediction } from "../measurements/predict-visibility.ts";
 import { backlogsOf, recoveriesOf } from "../measurements/recoveries.ts";
 import { otherOperationsOf, type RunFindings, regionMetrics, regionRow } from "../measurements/region-rows.ts";
@@ -198,6 +198,7 @@ function measureMetrics(context: MetricContext): Omit<Measured, "topology" | "fa
   const tallies = new RegionTallies(record, plan, findings.reads);
   const recoveries = recoveriesOf(record, findings.faults, context.rttMs);
   const functions = findings.script?.functions.records ?? [];
+  const jobs = findings.script?.jobs.records ?? [];
   const machines = samples.machines.rows;
   const regions = recorder.regions.map((own) =>
     regionRow(
@@ -224,6 +225,7 @@ function measureMetrics(context: MetricContext): Omit<Measured, "topology" | "fa
     failovers: findings.failovers,
     workloads,
     ...(functions.length > 0 && { functions: functions.map((it) => functionRow(it, findings)) }),
+    ...(jobs.length > 0 && { jobs: jobs.map((it) => jobRow(it, findings)) }),
     ...(recorder.otherOperations && {
       otherOperations: [...recorder.otherOperations.values()].flatMap(otherOperationsOf),
     }),
@@ -393,6 +395,7 @@ function runChecks(findings: Findings, topology: Topology, isSampled: boolean): 
     ...(sharing.wasDropped ? [DROPPED_CHECK] : []),
     ...findings.drivers.flatMap(({ checks }) => checks).map(ofSample),
     ...functionChecks(findings.script?.functions.records ?? [], findings.recorder),
+    ...jobChecks(findings.script?.jobs.records ?? []),
     ...(findings.script?.checks ?? []),
     {
       name: "run: went to its end",

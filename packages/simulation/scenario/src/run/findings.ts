@@ -51,5 +51,8 @@ export interface Findings {
   readonly samples: Pick<ClusterSampler, "replicas" | "machines">;
   readonly spaceTimeTraces: Traces;
   /** Null without a play and without function workloads. */
-  readonly script: Pick<ScriptRun, "notes" | "stalls" | "functions" | "hasCutOff" | "checks" | "warnings"> | null;
+  readonly script: Pick<
+    ScriptRun,
+    "notes" | "stalls" | "functions" | "jobs" | "hasCutOff" | "checks" | "warnings"
+  > | null;
 }

@@ -62,7 +62,12 @@ export class Participants {
     }
     this.script =
       options.hasPlay || scenario.workloads.some(({ kind }) => kind === "function")
-        ? new ScriptRun({ ...options, writes: this.writes, open: (request, more) => this.#open(request, more) })
+        ? new ScriptRun({
+            ...options,
+            hasRealDatabases: options.isolation !== undefined && !scenario.temporaryDatabase,
+            writes: this.writes,
+            open: (request, more) => this.#open(request, more),
+          })
         : null;
     const names = workloadNamesOf(scenario);
     this.drivers = scenario.workloads.map((workload, i) => {

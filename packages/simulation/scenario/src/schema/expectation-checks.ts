@@ -11,6 +11,7 @@ import {
   requireOneOf,
   workloadNamesOf,
 } from "./checked-scenario.ts";
+import { isJobName } from "./job-names.ts";
 import type { ScenarioFields } from "./scenario-fields.ts";
 import { regionsOfWorkload } from "./scenario-regions.ts";
 
@@ -43,7 +44,11 @@ export function checkExpectation(
   if (expectation.metric === "workload") {
     checkCount(expectation, checked, reportProblem);
   }
-  if ("workload" in expectation && expectation.metric !== "workload") {
+  if (
+    "workload" in expectation &&
+    expectation.metric !== "workload" &&
+    !(isPlayed && isJobName(expectation.workload))
+  ) {
     checkFunction(expectation, scenario, reportProblem);
   }
   if (expectation.metric === "timeAboveMs") {

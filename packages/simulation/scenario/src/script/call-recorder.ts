@@ -7,17 +7,20 @@ import { versionstampToHex } from "@kvorum/keyspace";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { KvCall, KvObserver } from "@kvorum/sdk";
 import { scriptContext } from "../host/context.ts";
-import { describeException } from "../host/describe-exception.ts";
 import type { ScriptHost } from "../host/script-host.ts";
 import type { Call, CallSink, Task } from "../host/task.ts";
 import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
+import { INVALID_CALL } from "../recording/function-record.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
+import { QUEUE_HANDLER } from "../schema/job-names.ts";
+import type { JobRunner } from "./job-runner.ts";
 
 export interface CallRecorderOptions {
   readonly clock: ClusterClock;
   readonly recorder: RunRecorder;
   readonly writes: AcknowledgedWrites;
   readonly host: ScriptHost;
+  readonly jobs: JobRunner;
 }
 
 export interface ScriptClient {
@@ -42,7 +45,7 @@ export class CallRecorder implements CallSink {
   ended(call: Pick<Call, "region" | "kind" | "intendedAtMs" | "endedAtMs" | "code">): void {
     // What precedes the load, such as the start of an application, counts only for durability.
     const { originAtMs } = this.#options.recorder;
-    if (originAtMs === 0 || call.intendedAtMs < originAtMs) {
+    if (originAtMs === 0 || call.intendedAtMs < originAtMs || call.code === INVALID_CALL) {
       return;
     }
     this.#options.recorder.record({ ...call, operations: 0 });
@@ -50,7 +53,7 @@ export class CallRecorder implements CallSink {
 
   /** Wraps the observer of a client. The long polls of watches and queue listeners are not recorded as calls. */
   recording(client: ScriptClient, observer: KvObserver): KvObserver {
-    const { host } = this.#options;
+    const { host, jobs } = this.#options;
     return {
       ...observer,
       needsFrames: client.needsPlaces,
@@ -61,17 +64,10 @@ export class CallRecorder implements CallSink {
         scriptContext.getStore()?.task.calls.polled?.();
         return host.serve(() => observer.roundTrip(operation, call, send));
       },
-      message: async (_, handle) => {
-        try {
-          // A handler does not work for the task that started its listener.
-          return await host.run(client.owner, handle);
-        } catch (thrown) {
-          // Any other exception is how a handler asks for redelivery.
-          if (describeException(thrown).isAssertion) {
-            client.owner.fail(thrown);
-          }
-          throw thrown;
-        }
+      // A handler does not work for the task that started its listener.
+      message: (_, handle, { versionstamp, position }) => {
+        const id = `${versionstampToHex(versionstamp)} ${position}`;
+        return jobs.run({ name: QUEUE_HANDLER, region: client.region, id, owner: client.owner }, handle);
       },
     };
   }

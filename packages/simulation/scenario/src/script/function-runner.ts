@@ -3,9 +3,11 @@ import { formatDuration, type Region } from "@kvorum/base";
 import type { ClusterClock, ClusterKv } from "@kvorum/cluster";
 import { HANDLE_ROUTER, type Route } from "@kvorum/hook/host";
 import type { ApplicationCopy } from "../host/application-copy.ts";
+import type { DescribedException } from "../host/describe-exception.ts";
 import { describeException } from "../host/describe-exception.ts";
 import type { ScriptHost } from "../host/script-host.ts";
-import type { Call, CallSink, DescribedException, RealWait, Task } from "../host/task.ts";
+import type { CallSink, RealWait, Task } from "../host/task.ts";
+import { TaskRequests } from "../host/task-requests.ts";
 import { FUNCTION_GRACE_MS, IN_FLIGHT_MAX } from "../limits.ts";
 import { type FunctionOperation, FunctionRecord } from "../recording/function-record.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
@@ -18,13 +20,13 @@ export interface FunctionRunnerOptions {
   readonly calls: CallSink;
   /** Aborted when the load has ended. */
   readonly ended: AbortSignal;
-  readonly open: (request: ClientRequest) => Promise<{ kv: ClusterKv; route: Route }>;
+  readonly open: (request: ClientRequest) => Promise<{ kv: () => ClusterKv; route: Route }>;
   /** Empty without an application. */
   readonly copies: ReadonlyMap<string, ApplicationCopy>;
   readonly primaryRegion: () => Region;
+  /** For what an operation throws outside its own promise. */
+  readonly onUncaught: (exception: DescribedException) => void;
 }
-
-const SERVER_ERROR_STATUS_MIN = 500;
 
 const OVERDUE: DescribedException = {
   kind: "overdue",
@@ -62,7 +64,7 @@ export class FunctionRunner implements FunctionPort {
     const { kv, route } = await this.#options.open(request);
     return {
       run: (intendedAtMs, work) =>
-        HANDLE_ROUTER.run(route, () => this.#run(record, intendedAtMs, (app) => work(kv, app))),
+        HANDLE_ROUTER.run(route, () => this.#run(record, intendedAtMs, (app) => work(kv(), app))),
       refuse: (intendedAtMs) => {
         const operation = record.begin(intendedAtMs);
         operation.errorCode = "resource_exhausted";
@@ -83,7 +85,7 @@ export class FunctionRunner implements FunctionPort {
   }
 
   async #run(record: FunctionRecord, intendedAtMs: number, work: (app: unknown) => unknown): Promise<void> {
-    const { clock, host, ended, copies, recorder } = this.#options;
+    const { clock, host, ended, copies, recorder, primaryRegion, onUncaught } = this.#options;
     const copy = copies.get(record.region);
     const operation = record.begin(intendedAtMs);
     const { promise, resolve } = Promise.withResolvers<void>();
@@ -103,21 +105,39 @@ export class FunctionRunner implements FunctionPort {
       }
       return this.#running.has(end);
     };
-    const fail = (thrown: unknown): void => end(describeException(thrown));
+    const onThrow = (thrown: unknown): void => {
+      const exception = describeException(thrown);
+      // What the function makes of a failed request, such as an error of JSON.parse, would hide the cause.
+      const { failures } = requests;
+      const cause =
+        failures.find(({ isAssertion }) => isAssertion) ?? (exception.isAssertion ? undefined : failures[0]);
+      // An exit has already failed the operation when its error arrives here.
+      end(hasCrashed && !exception.isAssertion ? null : (cause ?? exception));
+    };
+    let hasCrashed = false;
+    const fail = (thrown: unknown): void => {
+      hasCrashed = true;
+      const exception = describeException(thrown);
+      onUncaught(exception);
+      end(exception);
+    };
     const calls: CallSink = {
       polled: () => {
         record.hasUsedCluster = true;
       },
-      ended: (call) => this.#addCall(record, operation, call),
+      ended: (call) => {
+        this.#options.calls.ended(call);
+        record.addCall(operation, call, primaryRegion());
+      },
     };
-    const task: Task = { ended, fail, discard, calls };
-    const onReturn = (result: unknown): void => {
-      const status = findStatus(result);
-      operation.status = status;
+    const requests = new TaskRequests(end);
+    operation.statuses = requests.statuses;
+    const task: Task = { ended, fail, discard, calls, requests };
+    const onReturn = (failure: DescribedException | null): void => {
       if (operation.outcome !== "running") {
-        end(null);
-      } else if (status !== null && status >= SERVER_ERROR_STATUS_MIN) {
-        end({ kind: `status ${status}`, text: `it returned status ${status}`, place: null, isAssertion: false });
+        end(failure?.isAssertion ? failure : null);
+      } else if (failure !== null) {
+        end(failure);
       } else {
         const endedAtMs = clock.nowMs();
         operation.end(endedAtMs, "succeeded");
@@ -128,17 +148,10 @@ export class FunctionRunner implements FunctionPort {
     this.#running.add(end);
     await host.waits?.resume(task);
     host
-      .run(task, async () => await requirePromise(work(copy?.exports)), copy)
+      .run(task, async () => await requests.finish(await requirePromise(work(copy?.exports))), copy)
       .finally(() => host.waits?.check(task, () => `the end of ${record.name}`))
-      .then(onReturn, fail);
+      .then(onReturn, onThrow);
     await promise;
-  }
-
-  #addCall(record: FunctionRecord, operation: FunctionOperation, call: Call): void {
-    const { calls, primaryRegion } = this.#options;
-    calls.ended(call);
-    const isToPrimary = call.servedIn === null || (call.servedIn !== call.region && call.servedIn === primaryRegion());
-    record.addCall(operation, call, isToPrimary);
   }
 
   #fail(record: FunctionRecord, operation: FunctionOperation, exception: DescribedException): void {
@@ -170,9 +183,4 @@ function requirePromise(result: unknown): unknown {
     throw new TypeError("the function returned no promise; make it async, and await its calls");
   }
   return result;
-}
-
-/** The tag also identifies the Response classes of libraries, which `instanceof` would miss. */
-function findStatus(result: unknown): number | null {
-  return Object.prototype.toString.call(result) === "[object Response]" ? (result as Response).status : null;
 }

@@ -3,9 +3,11 @@ import { formatDuration } from "@kvorum/base";
 import type { ClusterClock } from "@kvorum/cluster";
 import { type Check, leaveUnchecked } from "@kvorum/report";
 import type { Copy } from "../host/context.ts";
+import type { DescribedException } from "../host/describe-exception.ts";
 import { describeException } from "../host/describe-exception.ts";
 import type { ScriptHost } from "../host/script-host.ts";
 import { exceptionText, type Task } from "../host/task.ts";
+import { TaskRequests } from "../host/task-requests.ts";
 import { SCRIPT_HOOK_MS_MAX } from "../limits.ts";
 import { LinkedAbortController } from "../linked-abort-controller.ts";
 
@@ -16,7 +18,7 @@ interface HookParts {
 }
 
 export class HookRun {
-  readonly task: Task;
+  readonly task: Task & { readonly requests: TaskRequests };
   readonly #name: string;
   readonly #finished: LinkedAbortController;
   #hasReturned = false;
@@ -26,11 +28,8 @@ export class HookRun {
   constructor(name: "setup" | "teardown", { ended, calls }: Pick<Task, "ended" | "calls">) {
     this.#name = name;
     this.#finished = new LinkedAbortController(ended);
-    const fail = (thrown: unknown): void => {
-      this.#failure ??= exceptionText(describeException(thrown));
-      this.#finished.abort();
-    };
-    this.task = { ended, calls, fail };
+    const requests = new TaskRequests((exception) => this.#fail(exception));
+    this.task = { ended, calls, requests, fail: (thrown) => this.#fail(describeException(thrown)) };
   }
 
   get check(): Check {
@@ -50,15 +49,21 @@ export class HookRun {
       return;
     }
     const deadline = clock.sleepUntil(clock.nowMs() + SCRIPT_HOOK_MS_MAX, signal);
-    const onReturn = (): void => {
+    const onReturn = (failure: DescribedException | null): void => {
       this.#hasReturned = true;
+      this.#failure ??= failure && exceptionText(failure);
       this.#finished.abort();
     };
     await host.waits?.resume();
-    host.run(this.task, async () => await work(), copy).then(onReturn, this.task.fail);
+    host.run(this.task, async () => await this.task.requests.finish(await work()), copy).then(onReturn, this.task.fail);
     await deadline;
     if (!signal.aborted) {
       this.#failure = `it had not returned after ${formatDuration(SCRIPT_HOOK_MS_MAX)}`;
     }
+  }
+
+  #fail(exception: DescribedException): void {
+    this.#failure ??= exceptionText(exception);
+    this.#finished.abort();
   }
 }

@@ -1,8 +1,9 @@
 // The script of one run: its setup, play, function workloads and teardown, and their clients.
 
-import { assert, type ClientId, formatDuration, KvorumError, mustExist, type Region } from "@kvorum/base";
+import { assert, type ClientId, formatDuration, KvorumError, mustExist, parseRegion, type Region } from "@kvorum/base";
 import type { Cluster, ClusterKv } from "@kvorum/cluster";
 import { HANDLE_ROUTER, type Route } from "@kvorum/hook/host";
+import type { Operation } from "@kvorum/kv";
 import type { Check } from "@kvorum/report";
 import { Kv, type KvObserver } from "@kvorum/sdk";
 import { ApplicationCopy } from "../host/application-copy.ts";
@@ -10,11 +11,12 @@ import { BroadcastChannels } from "../host/broadcast-channels.ts";
 import { scriptContext } from "../host/context.ts";
 import { describeException } from "../host/describe-exception.ts";
 import { prepareProcess, ScriptHost } from "../host/script-host.ts";
-import { type CallSink, exceptionText, type Task } from "../host/task.ts";
+import type { CallSink, Task } from "../host/task.ts";
 import { FUNCTION_GRACE_MS, QUEUE_IDLE_MS } from "../limits.ts";
 import { LinkedAbortController } from "../linked-abort-controller.ts";
 import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
+import { cronJobName } from "../schema/job-names.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import type { Timeline } from "../timeline/timeline.ts";
 import type { ClientRequest } from "../workload/workload-driver.ts";
@@ -22,10 +24,12 @@ import { CallRecorder, type ScriptClient } from "./call-recorder.ts";
 import { FunctionRunner } from "./function-runner.ts";
 import { HookRun } from "./hook-run.ts";
 import { realWaitChecks, realWaitWarnings, sharedMemoryWarnings } from "./host-findings.ts";
+import { JobRunner } from "./job-runner.ts";
 import { PendingOperations } from "./pending-operations.ts";
 import { PlayCalls } from "./play-calls.ts";
 import { createStage, type Play, type StageNotes } from "./stage.ts";
 import { Stalls } from "./stalls.ts";
+import { UncaughtExceptions } from "./uncaught-exceptions.ts";
 
 export interface OpenOptions {
   /** Its reads count in no result. */
@@ -40,6 +44,8 @@ export interface ScriptRunOptions {
   readonly recorder: RunRecorder;
   readonly writes: AcknowledgedWrites;
   readonly seed: number;
+  /** Whether the clients use the databases of an existing cluster, which may hold other data. */
+  readonly hasRealDatabases: boolean;
   /** Aborted when the run stops early. */
   readonly signal: AbortSignal;
   readonly open: (request: ClientRequest, options: OpenOptions) => Promise<ClusterKv>;
@@ -55,13 +61,15 @@ interface Load {
 }
 
 const PLAY_CLIENT = "play";
-const BUSY_QUEUES_WARNING = `Queue handlers were still running ${formatDuration(FUNCTION_GRACE_MS)} after the load, so the teardown may have seen unfinished work.`;
+const BUSY_QUEUES_WARNING = `Queue handlers were still running ${formatDuration(FUNCTION_GRACE_MS)} after the load, so the results and a teardown may have missed unfinished work.`;
+const CRASH_REASON = "nothing caught it, so a real process would have ended";
 const NO_ROUTE: Route = { open: refuseHandle, ended: AbortSignal.abort() };
 
 export class ScriptRun {
   readonly notes: StageNotes = { counts: new Map(), checks: [] };
   readonly stalls = new Stalls();
   readonly functions: FunctionRunner;
+  readonly jobs: JobRunner;
   readonly playCalls: PlayCalls;
   readonly #options: ScriptRunOptions;
   readonly #host: ScriptHost;
@@ -77,6 +85,8 @@ export class ScriptRun {
   /** Only close() aborts it, which detaches the handles of Deno.openKv(). */
   readonly #closed = new AbortController();
   readonly #playTask: Task;
+  /** Owns what the top of the script's and the application's modules start. */
+  readonly #moduleTask: Task;
   readonly #hooks: Readonly<Record<"setup" | "teardown", HookRun>>;
   readonly #pending = {
     play: new PendingOperations(() => this.#isInTeardown()),
@@ -86,11 +96,10 @@ export class ScriptRun {
   readonly #copies = new Map<string, ApplicationCopy>();
   /** Those in which the script's code has a client of its own. */
   readonly #playRegions = new Set<Region>();
-  /** The first of each job. */
-  readonly #cronFailures = new Map<string, string>();
+  readonly #uncaught = new UncaughtExceptions();
   #timeline: Timeline | undefined;
   /** In the primary region. */
-  #hookClient: ClusterKv | undefined;
+  #hookClient: (() => ClusterKv) | undefined;
   #areQueuesBusy = false;
 
   constructor(options: ScriptRunOptions) {
@@ -99,7 +108,9 @@ export class ScriptRun {
     const host = ScriptHost.forRun(cluster.mode);
     this.#options = options;
     this.#host = host;
-    this.#calls = new CallRecorder({ clock, recorder, writes, host });
+    const primaryRegion = (): Region => this.#primaryRegion();
+    this.jobs = new JobRunner({ clock, recorder, host, primaryRegion });
+    this.#calls = new CallRecorder({ clock, recorder, writes, host, jobs: this.jobs });
     this.#playStopped = new LinkedAbortController(signal);
     this.#playEnded = new LinkedAbortController(this.#playStopped.signal);
     this.#loadEnded = new LinkedAbortController(signal);
@@ -115,8 +126,13 @@ export class ScriptRun {
         this.stalls.add(call);
       },
     };
-    this.#playTask = { ended: this.#playEnded.signal, fail: (thrown) => this.#failPlay(thrown), calls };
     const ended = this.#loadEnded.signal;
+    this.#playTask = {
+      ended: this.#playEnded.signal,
+      fail: (thrown) => this.#fail(thrown, this.#playStopped.signal),
+      calls,
+    };
+    this.#moduleTask = { ended, fail: (thrown) => this.#fail(thrown, signal), calls: this.#calls };
     this.functions = new FunctionRunner({
       clock,
       recorder,
@@ -125,7 +141,8 @@ export class ScriptRun {
       calls: this.#calls,
       copies: this.#copies,
       open: (request) => this.#openForFunctions(request),
-      primaryRegion: () => this.#primaryRegion(),
+      primaryRegion,
+      onUncaught: (exception) => this.#uncaught.add(exception, CRASH_REASON),
     });
     // The concurrent tasks of a stopped play would otherwise keep the cluster from quiescing.
     this.#playStopped.signal.addEventListener("abort", () => {
@@ -147,6 +164,7 @@ export class ScriptRun {
     return [
       ...(waits ? realWaitChecks(waits) : []),
       ...this.notes.checks,
+      ...this.#uncaught.checks,
       ...hooks.map((name) => this.#hooks[name].check),
     ];
   }
@@ -157,7 +175,7 @@ export class ScriptRun {
     return [
       ...(hasImported && regions.size > 1 ? sharedMemoryWarnings() : []),
       ...(waits ? realWaitWarnings(waits) : []),
-      ...this.#cronFailures.values(),
+      ...this.#host.stores.warnings,
       ...(this.#areQueuesBusy ? [BUSY_QUEUES_WARNING] : []),
     ];
   }
@@ -177,7 +195,7 @@ export class ScriptRun {
     const client = hasRegion ? await this.#openForFunctions(request) : undefined;
     const route = client?.route ?? { open: refuseHandle, ended: this.#closed.signal };
     this.#hookClient = client?.kv;
-    const task = { ended: this.#loadEnded.signal, fail: this.#playTask.fail, calls: this.#calls };
+    const task = this.#moduleTask;
     this.#host.attach({ cluster, seed, task });
     HANDLE_ROUTER.setDefault(route);
     if (application !== undefined) {
@@ -207,7 +225,7 @@ export class ScriptRun {
     if (hook !== undefined) {
       const kv = mustExist(this.#hookClient, `the client of the ${name}`);
       const copy = this.#copies.get(cluster.topology.primaryRegion);
-      await this.#hooks[name].run(() => hook(kv, { app: copy?.exports }), {
+      await this.#hooks[name].run(() => hook(kv(), { app: copy?.exports }), {
         clock: cluster.clock,
         host: this.#host,
         copy,
@@ -246,14 +264,8 @@ export class ScriptRun {
       wallNowMs: () => this.#host.clock?.wallNowMs() ?? clock.wallMs(),
       sleep: (durationMs) => this.#host.serve(() => clock.sleepUntil(clock.nowMs() + durationMs, ended)),
       primaryRegion: () => this.#primaryRegion(),
-      onFailure: (name, thrown) => {
-        const exception = describeException(thrown);
-        if (exception.isAssertion) {
-          this.#failPlay(thrown);
-        } else if (!this.#cronFailures.has(name)) {
-          this.#cronFailures.set(name, `The cron job ${JSON.stringify(name)} failed: ${exceptionText(exception)}`);
-        }
-      },
+      attempt: ({ name, region = this.#primaryRegion(), id }, work) =>
+        this.jobs.run({ name: cronJobName(name), region: parseRegion(region), id, owner: this.#moduleTask }, work),
     });
   }
 
@@ -265,9 +277,11 @@ export class ScriptRun {
     const { cluster, recorder, seed } = this.#options;
     const { signal } = this.#playStopped;
     this.#timeline = timeline;
-    if (this.#options.scenario.teardown === undefined) {
-      ended.addEventListener("abort", () => this.#endTasks());
-    }
+    ended.addEventListener("abort", () => {
+      if (this.#options.scenario.teardown === undefined && !this.jobs.hasStarted) {
+        this.#endTasks();
+      }
+    });
     this.#startCronJobs();
     if (this.functions.records.length > 0) {
       // It never rejects, and ends with the load.
@@ -299,15 +313,19 @@ export class ScriptRun {
 
   /** Waits for the calls now in flight, and sends no further ones. */
   async stopCalls(): Promise<void> {
-    if (this.#options.scenario.teardown !== undefined) {
+    if (!this.#loadEnded.signal.aborted) {
       await this.#drainQueues();
       this.#endTasks();
     }
     await Promise.all(Object.values(this.#pending).map((pending) => pending.close()));
     this.playCalls.finish();
+    this.jobs.finish();
+    for (const failure of this.#host.otherRequests.failures) {
+      this.#uncaught.add(failure, "a request outside any operation failed");
+    }
   }
 
-  /** An invariant may depend on the messages that the last operations enqueued. */
+  /** The messages that the last operations enqueued may fail, and an invariant may depend on them. */
   async #drainQueues(): Promise<void> {
     const {
       cluster: { clock },
@@ -318,7 +336,7 @@ export class ScriptRun {
       await clock.sleepUntil(clock.nowMs() + QUEUE_IDLE_MS, signal);
       const activities = Object.values(this.#pending).map((pending) => pending.takeHandlerActivity());
       this.#areQueuesBusy = !signal.aborted && activities.includes(true);
-    } while (this.#areQueuesBusy && clock.nowMs() < deadlineMs);
+    } while ((this.#areQueuesBusy || (this.jobs.awaitsRetry && !signal.aborted)) && clock.nowMs() < deadlineMs);
   }
 
   #endTasks(): void {
@@ -329,13 +347,14 @@ export class ScriptRun {
   /** Detaches the handles of Deno.openKv(), and the router, which would retain the whole run. */
   close(): void {
     this.#closed.abort();
+    this.#host.detach();
     HANDLE_ROUTER.setDefault(NO_ROUTE);
   }
 
-  #failPlay(thrown: unknown): void {
-    if (!this.#playStopped.signal.aborted) {
-      const detail = exceptionText(describeException(thrown));
-      this.notes.checks.push({ name: "script: ran without an exception", ok: false, detail });
+  /** Fails the run and stops the play. @param stopped once it is aborted, clients are closed, and the errors of that are not the script's */
+  #fail(thrown: unknown, stopped: AbortSignal): void {
+    if (!stopped.aborted) {
+      this.#uncaught.add(describeException(thrown));
       this.#playStopped.abort();
     }
   }
@@ -356,19 +375,45 @@ export class ScriptRun {
     this.#playStopped.signal.throwIfAborted();
     this.#playClients.push(kv);
     this.#playRegions.add(request.region);
-    return kv;
+    return this.#onMainStore(kv);
   }
 
-  async #openForFunctions(request: ClientRequest): Promise<{ kv: ClusterKv; route: Route }> {
-    const owner = { ended: this.#loadEnded.signal, fail: this.#playTask.fail, calls: this.#calls };
+  async #openForFunctions(request: ClientRequest): Promise<{ kv: () => ClusterKv; route: Route }> {
+    const owner = this.#moduleTask;
     const wrap = this.#recording({ region: request.region, needsPlaces: true, owner }, this.#pending.functions);
     const kv = await this.#options.open(request, { wrap });
     assert(kv instanceof Kv, "a cluster's client is a Kv");
-    return { kv, route: { open: (database) => kv.onDatabase(database), ended: this.#closed.signal, isFinal: true } };
+    return {
+      kv: () => this.#onMainStore(kv),
+      route: { open: (database) => kv.onDatabase(database), ended: this.#closed.signal, isFinal: true },
+    };
   }
 
   #recording(client: Omit<ScriptClient, "clientId">, pending: PendingOperations): NonNullable<OpenOptions["wrap"]> {
-    return (observer, clientId) => pending.recording(this.#calls.recording({ ...client, clientId }, observer));
+    return (observer, clientId) =>
+      pending.recording(this.#calls.recording({ ...client, clientId }, this.#redirecting(observer)));
+  }
+
+  /** The application's main store becomes the default database, which a setup may have filled, and which the consistency check verifies. */
+  #redirecting(observer: KvObserver): KvObserver {
+    const isMain = (database = ""): boolean => this.#host.stores.isMain(database) && database !== "";
+    const redirect = (operation: Operation): Operation => {
+      if (operation.kind === "commit") {
+        return isMain(operation.write.database)
+          ? { ...operation, write: { ...operation.write, database: "" } }
+          : operation;
+      }
+      return "database" in operation && isMain(operation.database) ? { ...operation, database: "" } : operation;
+    };
+    return this.#options.hasRealDatabases
+      ? observer
+      : { ...observer, roundTrip: (operation, call, send) => observer.roundTrip(redirect(operation), call, send) };
+  }
+
+  /** An application must not write to a real database that it did not name, so there the script's client follows the application. */
+  #onMainStore(kv: ClusterKv): ClusterKv {
+    const database = this.#options.hasRealDatabases ? this.#host.stores.mainDatabase : undefined;
+    return database && kv instanceof Kv ? kv.onDatabase(database) : kv;
   }
 }
 

@@ -8,6 +8,7 @@ import { scriptContext } from "../host/context.ts";
 import { describeException } from "../host/describe-exception.ts";
 import type { ScriptHost } from "../host/script-host.ts";
 import { exceptionText, type Task } from "../host/task.ts";
+import { TaskRequests } from "../host/task-requests.ts";
 import { OPERATION_KINDS, type OperationKind } from "../recording/operation-kind.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { Timeline } from "../timeline/timeline.ts";
@@ -146,7 +147,8 @@ async function measure<T>(
   // A measurement within another counts by itself.
   const outer = task.calls instanceof Measurement ? playTask.calls : task.calls;
   const measurement = new Measurement({ region, kind, intendedAtMs: clock.nowMs() }, outer);
-  const own: Task = { ...task, calls: measurement, discard: () => measurement.cancel() };
+  const requests = new TaskRequests((late) => host.otherRequests.add(late));
+  const own: Task = { ...task, requests, calls: measurement, discard: () => measurement.cancel() };
   host.waits?.markRunning(own);
   let result: T | null = null;
   let code: ErrorCode | null = null;
@@ -156,6 +158,12 @@ async function measure<T>(
       throw new TypeError("the function of measure() returned no promise, so it would measure 0 ms; add `return`");
     }
     result = await pending;
+    const failure = await host.run(own, () => requests.finish(undefined));
+    code = failure === null ? null : "function_failed";
+    // A measurement has no row in which the exception of a handler could appear.
+    if (failure?.place) {
+      host.otherRequests.add(failure);
+    }
   } catch (thrown) {
     if (signal.aborted || !(thrown instanceof KvorumError)) {
       measurement.cancel();

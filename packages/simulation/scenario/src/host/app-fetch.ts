@@ -1,0 +1,171 @@
+// app.fetch: an HTTP client for the servers of one copy. It behaves like fetch(), but its connections are in memory.
+import { Buffer } from "node:buffer";
+import { mustExist } from "@kvorum/base";
+import { type Exchange, type MemoryServer, scriptContext } from "./context.ts";
+import type { DescribedException } from "./describe-exception.ts";
+import { describeException } from "./describe-exception.ts";
+import { REDIRECTS_MAX } from "./limits.ts";
+
+export interface Servers {
+  /** @throws TypeError — there is none for this URL */
+  connect(url: URL): Promise<MemoryServer>;
+  hasPort(url: URL): boolean;
+}
+
+/** A request with its body in memory, so that a redirect can send it again. */
+interface Message {
+  readonly url: URL;
+  readonly method: string;
+  readonly headers: Headers;
+  readonly body: Uint8Array<ArrayBuffer> | null;
+}
+
+const REDIRECT_STATUSES: readonly number[] = [301, 302, 303, 307, 308];
+export const BODILESS_STATUSES: readonly number[] = [204, 205, 304];
+const LOOPBACK_HOSTS: readonly string[] = ["localhost", "127.0.0.1", "[::1]"];
+
+export async function fetchFrom(
+  servers: Servers,
+  input: Request | URL | string,
+  init?: RequestInit,
+): Promise<Response> {
+  const { task, environment } = mustExist(scriptContext.getStore(), "the task that calls app.fetch");
+  const request = new Request(typeof input === "string" ? new URL(input, "http://localhost") : input, init);
+  const { signal, redirect } = request;
+  let message = await messageOf(request);
+  const name = `${message.method} ${message.url.pathname}`;
+  const sent = (task.requests ?? environment.otherRequests).begin(name, keyOf(message));
+  for (let redirects = 0; ; redirects++) {
+    const server = await servers.connect(message.url);
+    signal.throwIfAborted();
+    const completed = Promise.withResolvers<void>();
+    let cause: DescribedException | undefined;
+    const exchange: Exchange = {
+      request: requestOf(message, signal),
+      body: message.body,
+      completed: completed.promise,
+      onException: (exception) => {
+        cause ??= exception;
+      },
+    };
+    try {
+      const response = await untilAborted(server(exchange), signal);
+      const next = redirect === "manual" ? null : findRedirect(message, response, servers);
+      if (next === null) {
+        const body = sent.receive(decoded(response, message), cause, completed.resolve);
+        return responseOf(response, body, { url: message.url.href, redirected: redirects > 0, signal });
+      }
+      if (redirect === "error" || redirects === REDIRECTS_MAX) {
+        throw new TypeError(`it was redirected ${redirect === "error" ? "" : "too often "}to ${next.url.pathname}`);
+      }
+      response.body?.cancel().catch(() => {});
+      completed.resolve();
+      message = next;
+    } catch (thrown) {
+      completed.resolve();
+      signal.throwIfAborted();
+      const exception = describeException(thrown);
+      sent.fail({ ...exception, text: `${name} got no response: ${exception.text}` });
+      throw new TypeError(`${name} got no response: ${exception.text}`, { cause: thrown });
+    }
+  }
+}
+
+/**
+ * Gives the calls of a request's handler to the task that sent it, until `completed`. A framework such as Oak passes requests through a
+ * queue, which loses the async context, but it reads each request before it handles it.
+ */
+export function adoptOnRead<T extends object>(received: T, names: readonly (keyof T)[], completed: Promise<void>): T {
+  let sender = scriptContext.getStore();
+  void completed.then(() => {
+    sender = undefined;
+  });
+  for (const name of names) {
+    let value = received[name];
+    Object.defineProperty(received, name, {
+      configurable: true,
+      enumerable: Object.hasOwn(received, name),
+      get() {
+        const current = scriptContext.getStore();
+        if (sender !== undefined && current !== undefined && current.task !== sender.task) {
+          scriptContext.enterWith(sender);
+        }
+        return value;
+      },
+      set(changed) {
+        value = changed;
+      },
+    });
+  }
+  return received;
+}
+
+async function messageOf(request: Request): Promise<Message> {
+  const url = new URL(request.url);
+  url.hash = "";
+  const body = request.body === null ? null : new Uint8Array(await request.arrayBuffer());
+  return { url, method: request.method, headers: new Headers(request.headers), body };
+}
+
+/** A form gets a new boundary each time that it is sent. */
+function keyOf({ method, url, headers, body }: Message): string {
+  const boundary = /boundary=(.+)/.exec(headers.get("content-type") ?? "")?.[1];
+  const text = body === null ? "" : Buffer.from(body.buffer).toString("latin1");
+  return `${method} ${url} ${boundary === undefined ? text : text.replaceAll(boundary, "")}`;
+}
+
+/** With the headers that every client adds. */
+function requestOf({ url, method, headers: given, body }: Message, signal: AbortSignal): Request {
+  const headers = new Headers({ host: url.host, accept: "*/*", "user-agent": "kvorum", ...Object.fromEntries(given) });
+  if (body !== null || method === "POST" || method === "PUT") {
+    headers.set("content-length", String(body?.length ?? 0));
+  }
+  return new Request(url, { method, headers, body, signal });
+}
+
+/** Null if the response is the result. That includes a redirect to another site, which a run must not contact. */
+function findRedirect(message: Message, { status, headers }: Response, servers: Servers): Message | null {
+  const location = REDIRECT_STATUSES.includes(status) ? headers.get("location") : null;
+  if (location === null) {
+    return null;
+  }
+  const url = new URL(location.replace(/#.*/, ""), message.url);
+  const isOwnHost = url.hostname === message.url.hostname || LOOPBACK_HOSTS.includes(url.hostname);
+  if (url.host !== message.url.host && !(isOwnHost && servers.hasPort(url))) {
+    return null;
+  }
+  const becomesGet = status === 303 ? message.method !== "HEAD" : status < 303 && message.method === "POST";
+  const kept = new Headers([...message.headers].filter(([name]) => !name.startsWith("content-")));
+  return becomesGet ? { url, method: "GET", headers: kept, body: null } : { ...message, url };
+}
+
+function decoded(response: Response, { method }: Message): Response {
+  if (method === "HEAD" || BODILESS_STATUSES.includes(response.status)) {
+    response.body?.cancel().catch(() => {});
+    return new Response(null, response);
+  }
+  const encoding = response.headers.get("content-encoding");
+  return response.body !== null && (encoding === "gzip" || encoding === "deflate")
+    ? new Response(response.body.pipeThrough(new DecompressionStream(encoding)), response)
+    : response;
+}
+
+function responseOf(
+  { status, statusText, headers }: Response,
+  body: ReadableStream | null,
+  { url, redirected, signal }: Pick<Response, "url" | "redirected"> & Pick<Request, "signal">,
+): Response {
+  const abortable = body?.pipeThrough(new TransformStream(), { signal }) ?? null;
+  const response = new Response(abortable, { status, statusText, headers: new Headers(headers) });
+  return Object.defineProperties(response, { url: { value: url }, redirected: { value: redirected } });
+}
+
+async function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+  const { promise, reject } = Promise.withResolvers<never>();
+  signal.addEventListener("abort", reject);
+  try {
+    return await Promise.race([work, promise]);
+  } finally {
+    signal.removeEventListener("abort", reject);
+  }
+}

@@ -1,0 +1,144 @@
+// Deno's servers in memory: Deno.serve, a default export, and Deno.listen with Deno.serveHttp, on which serve() of deno.land/std is built.
+import { adoptOnRead } from "./app-fetch.ts";
+import type { Copy, Exchange, MemoryServer } from "./context.ts";
+import { capturePlace, describeException } from "./describe-exception.ts";
+import { isResponse } from "./task-requests.ts";
+
+type Handler = (request: Request, info: object) => unknown;
+
+interface RequestEvent {
+  readonly request: Request;
+  readonly respondWith: (response: Response | PromiseLike<Response>) => Promise<void>;
+}
+
+const PORT_DEFAULT = 8000;
+const CLIENT_ADDRESS = { transport: "tcp", hostname: "127.0.0.1", port: 0 } as const;
+const REQUEST_FIELDS = ["url", "method", "headers"] as const;
+
+/**
+ * Answers as Deno does: an exception, or a result that is no response, goes to `onError`, and otherwise gives status 500.
+ * @param place the line that started the server
+ */
+export function serverOf(handler: Handler, place: string | null, onError?: (error: unknown) => unknown): MemoryServer {
+  return async ({ request, completed, onException }) => {
+    const attempt = async (respond: () => unknown): Promise<Response> => {
+      try {
+        const response = await respond();
+        if (!isResponse(response) || response.type === "error" || response.bodyUsed) {
+          const error = new TypeError("the server's handler must return an unread Response; is `return` missing?");
+          onException({ ...describeException(error), place });
+          throw error;
+        }
+        return response;
+      } catch (thrown) {
+        onException(describeException(thrown));
+        throw thrown;
+      }
+    };
+    const info = { remoteAddr: CLIENT_ADDRESS, completed };
+    return await attempt(() => handler(adoptOnRead(request, REQUEST_FIELDS, completed), info))
+      .catch((thrown: unknown) => (onError === undefined ? Promise.reject(thrown) : attempt(() => onError(thrown))))
+      .catch(() => new Response("Internal Server Error", { status: 500 }));
+  };
+}
+
+/** Takes the arguments of Deno.serve. */
+export function serveInMemory(copy: Copy, [first, second]: readonly unknown[]): object {
+  const options = typeof first === "function" ? {} : Object(first);
+  const handler = [first, second, options.handler].find((given) => typeof given === "function");
+  if (handler === undefined) {
+    throw new TypeError("Deno.serve needs a handler function");
+  }
+  const listener = listen(copy, options, serverOf(handler, capturePlace()(), options.onError));
+  const closed = Promise.withResolvers<void>();
+  const shutdown = async (): Promise<void> => closed.resolve(listener.close());
+  options.signal?.addEventListener("abort", shutdown);
+  options.onListen?.(listener.addr);
+  const finished = Promise.race([closed.promise, copy.released("Deno.serve")]);
+  return { addr: listener.addr, ref() {}, unref() {}, finished, shutdown, [Symbol.asyncDispose]: shutdown };
+}
+
+/** Takes the arguments of Deno.listen. Each request arrives on a connection of its own. */
+export function listenInMemory(copy: Copy, [options]: readonly unknown[]): object {
+  const refusal = `${capturePlace()() ?? "the application"} uses Deno.listen without Deno.serveHttp`;
+  const { readable, writable } = new TransformStream<MemoryConnection, MemoryConnection>();
+  const [backlog, acceptor] = [writable.getWriter(), readable.getReader()];
+  let isAccepting = false;
+  const { addr, close } = listen(copy, options, async (exchange) => {
+    if (!isAccepting) {
+      throw new TypeError(refusal);
+    }
+    const connection = new MemoryConnection(exchange, refusal);
+    void backlog.write(connection);
+    return await connection.response.promise;
+  });
+  const next = (): Promise<unknown> => {
+    isAccepting = true;
+    return acceptor.read();
+  };
+  return {
+    addr,
+    ref() {},
+    unref() {},
+    close,
+    accept: async () => Object(await next()).value,
+    [Symbol.asyncIterator]: () => ({ next }),
+    [Symbol.dispose]: close,
+  };
+}
+
+function listen(copy: Copy, options: unknown, server: MemoryServer): { addr: object; close: () => void } {
+  const { hostname = "0.0.0.0", port: named = PORT_DEFAULT } = Object(options);
+  const { port, close } = copy.listen(Number(named), server);
+  return { addr: { transport: "tcp", hostname, port }, close };
+}
+
+/** Both the socket, and the HTTP connection that Deno.serveHttp makes of it. */
+export class MemoryConnection {
+  readonly localAddr: object = CLIENT_ADDRESS;
+  readonly remoteAddr: object = CLIENT_ADDRESS;
+  readonly response: PromiseWithResolvers<Response> = Promise.withResolvers();
+  readonly #completed: Promise<void>;
+  readonly #refusal: string;
+  #event: RequestEvent | null;
+
+  constructor({ request, completed }: Exchange, refusal: string) {
+    const respondWith: RequestEvent["respondWith"] = async (pending) => {
+      const response = await Promise.resolve(pending).catch((thrown: unknown) => thrown);
+      if (!isResponse(response)) {
+        const error = response instanceof Error ? response : new TypeError("respondWith() needs a Response");
+        this.response.reject(error);
+        throw error;
+      }
+      this.response.resolve(response);
+      await completed;
+    };
+    const event = { request: adoptOnRead(request, REQUEST_FIELDS, completed), respondWith };
+    this.#event = adoptOnRead(event, ["request", "respondWith"], completed);
+    this.#completed = completed;
+    this.#refusal = refusal;
+  }
+
+  async nextRequest(): Promise<RequestEvent | null> {
+    const event = this.#event;
+    this.#event = null;
+    await (event === null && this.#completed);
+    return event;
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<RequestEvent> {
+    for (let event = await this.nextRequest(); event !== null; event = await this.nextRequest()) {
+      yield event;
+    }
+  }
+
+  /** A server that parses HTTP itself gets the end of the stream. */
+  async read(): Promise<null> {
+    this.response.reject(new TypeError(this.#refusal));
+    return null;
+  }
+
+  close(): void {
+    this.response.reject(new TypeError("the application closed the connection"));
+  }
+}
