@@ -1,5 +1,5 @@
-// Runs a command in the runtime of its script. As for a races file, the project's runtime comes first, and the other one is tried if
-// the script does not load.
+// Runs a command in the runtime of its script. The manifest or the sources choose it. The other one is tried only if the first
+// cannot load the modules, before it has evaluated the application.
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -15,12 +15,14 @@ import type { RuntimeCommand } from "@kvorum/supervisor/runtimes";
 import type { CliContext, ExitCode } from "../frame/cli-context.ts";
 import { SIGNALS } from "../frame/interruption.ts";
 import { reportError } from "../frame/run-command.ts";
+import { needsDeno } from "./needs-deno.ts";
 
 type Run = (context: CliContext) => Promise<void>;
 
-/** `ended`: the command has reported its own result. */
+/** `ended`: the command has reported its own result. `started`: its process ended before that. */
 type Attempt =
   | { readonly kind: "ended" }
+  | { readonly kind: "started" }
   | { readonly kind: "not_loaded"; readonly message: string; readonly details: KvorumError["details"] }
   | { readonly kind: "unavailable"; readonly message: string };
 
@@ -36,7 +38,7 @@ const PROGRAM = join(
 export async function runInScriptRuntime(context: CliContext, names: readonly string[], run: Run): Promise<void> {
   if (NODE_PARENT !== null) {
     // The command may end the process itself, as after a second Ctrl-C.
-    writeFileSync(NODE_PARENT.resultFile, JSON.stringify({ kind: "ended" } satisfies Attempt));
+    writeFileSync(NODE_PARENT.resultFile, JSON.stringify({ kind: "started" } satisfies Attempt));
     return writeFileSync(NODE_PARENT.resultFile, JSON.stringify(await runHere(context, run)));
   }
   const { argv, directory, stderr, errorPaint } = context;
@@ -49,8 +51,10 @@ export async function runInScriptRuntime(context: CliContext, names: readonly st
     return await run(context);
   }
   const { chooseRuntimes, commandsOf } = await import("@kvorum/supervisor/runtimes");
-  const failures: (Exclude<Attempt, { kind: "ended" }> & { readonly runtime: string })[] = [];
-  for (const runtime of chooseRuntimes(scripts[0])) {
+  const failures: (Exclude<Attempt, { kind: "ended" | "started" }> & { readonly runtime: string })[] = [];
+  const byManifest = chooseRuntimes(scripts[0]);
+  const isForDeno = byManifest[0] === "deno" || needsDeno(scripts[0]);
+  for (const runtime of isForDeno ? (["deno", "node"] as const) : byManifest) {
     const attempt =
       runtime === "node"
         ? await runHere(context, run)
@@ -59,7 +63,7 @@ export async function runInScriptRuntime(context: CliContext, names: readonly st
             scripts.flatMap((file) => commandsOf("deno", file)),
             argv,
           );
-    if (attempt.kind === "ended") {
+    if (attempt.kind === "ended" || attempt.kind === "started") {
       if (runtime === "node" && failures[0] !== undefined) {
         stderr.write(
           `${errorPaint.warning(`the script ran on Node, where Deno has only the KV API; Deno: ${failures[0].message}`)}\n`,
@@ -68,26 +72,43 @@ export async function runInScriptRuntime(context: CliContext, names: readonly st
       return;
     }
     failures.push({ ...attempt, runtime: runtime === "node" ? "Node" : "Deno" });
+    if (attempt.kind === "not_loaded" && attempt.details.wasEvaluated === true) {
+      break;
+    }
   }
   const own = failures.find((failure) => failure.kind === "not_loaded");
   const other = failures.find(({ message }) => message !== own?.message);
+  const hint = failures.length === 1 && !isForDeno ? "; if its code is written for Deno, add a deno.json with {}" : "";
   const remedy =
     other?.kind === "unavailable"
       ? `correct the script; if its code is written for Deno: ${other.message}`
-      : `correct the script or the application${other === undefined ? "" : `; ${other.runtime} did not load it either: ${escapeControls(other.message)}`}`;
+      : `correct the script or the application${other === undefined ? hint : `; ${other.runtime} did not load it either: ${escapeControls(other.message)}`}`;
   const error = new KvorumError("invalid_config", own?.message ?? "", { remedy, details: own?.details ?? {} });
   reportError(context, { json: argv.includes("--json"), error });
 }
 
 async function runHere(context: CliContext, run: Run): Promise<Attempt> {
   let attempt: Attempt = { kind: "ended" };
+  const onExit = (code: number): void => {
+    // The parent of a process on Deno reports it instead.
+    if (code === 0 && NODE_PARENT === null) {
+      reportNoVerdict(context);
+    }
+  };
+  process.on("exit", onExit);
   await run({
     ...context,
     onLoadFailure: ({ message, details }) => {
       attempt = { kind: "not_loaded", message, details };
     },
-  });
+  }).finally(() => process.off("exit", onExit));
   return attempt;
+}
+
+/** The host keeps a script from exiting, but cannot know every way to end a process. */
+function reportNoVerdict({ stderr, errorPaint, setExitCode }: CliContext): void {
+  stderr.write(`${errorPaint.bad("kvorum: the script or its application ended the process before the run had a verdict")}\n`);
+  setExitCode(1);
 }
 
 /** @param commands one for each script */
@@ -129,7 +150,11 @@ async function runInDeno(
     const [code, signal]: readonly (number | NodeJS.Signals | null)[] = await once(child, "exit");
     context.setExitCode((typeof signal === "string" ? 128 + constants.signals[signal] : code) as ExitCode);
     if (existsSync(parent.resultFile)) {
-      return JSON.parse(readFileSync(parent.resultFile, "utf8"));
+      const attempt: Attempt = JSON.parse(readFileSync(parent.resultFile, "utf8"));
+      if (attempt.kind === "started" && code === 0) {
+        reportNoVerdict(context);
+      }
+      return attempt;
     }
     return signal === null
       ? { kind: "unavailable", message: "it did not start with the project's configuration, and printed why" }

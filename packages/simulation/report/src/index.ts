@@ -54,7 +54,7 @@ export {
   worstVerdict,
 } from "./report.ts";
 export { formatReportTable, formatVerdict, type ReportTableOptions } from "./report-table.ts";
-export { findResult, type Result, regionSummaryOf } from "./results.ts";
+export { findResult, functionRowsOf, type Result, regionSummaryOf } from "./results.ts";
 export type { ClientPoint, ExposurePoint, ReplicaPoint, Series } from "./series-schema.ts";
 export { formatTimeAbove, type TimeAboveRow, timeAboveSubject } from "./time-above.ts";
 export type {

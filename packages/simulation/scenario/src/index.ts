@@ -50,6 +50,7 @@ export {
   formatSeedRange,
   type SeedRange,
   type SeedSummary,
+  seedExceptionLines,
   summarizeSeeds,
 } from "./seeds/summarize-seeds.ts";
 export { describeCondition } from "./timeline/condition.ts";

@@ -17,7 +17,7 @@ import {
   SERVER_START_MS_MAX,
 } from "./limits.ts";
 import { loadFailure } from "./load-failure.ts";
-import { importCopy } from "./modules.ts";
+import { importCopy, importedFiles } from "./modules.ts";
 import type { ScriptHost } from "./script-host.ts";
 import type { Task } from "./task.ts";
 
@@ -131,7 +131,8 @@ export class ApplicationCopy implements Copy, Servers {
         await Promise.race([loaded, this.#watchStart(started.signal)]);
       });
     } catch (thrown) {
-      throw loadFailure(`the application did not start in ${this.region}`, thrown);
+      const hasStarted = host.stores.mainDatabase !== undefined || importedFiles.asApplication.size > 1;
+      throw loadFailure(`the application did not start in ${this.region}`, thrown, hasStarted);
     } finally {
       this.#isStarting = false;
       started.abort();

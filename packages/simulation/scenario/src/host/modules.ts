@@ -4,7 +4,6 @@ import { existsSync, readFileSync, realpathSync } from "node:fs";
 import module, { type LoadHookSync, type ModuleHooks, type ResolveFnOutput, type ResolveHookSync } from "node:module";
 import { relative, resolve as resolvePath } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { codeOf } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
 import { isApplicationSite } from "@kvorum/sdk";
 import { outsideScript, scriptContext } from "./context.ts";
@@ -18,12 +17,12 @@ const DENO_KV_PACKAGE = /^(?:npm:)?@deno\/kv(?:@[^/]*)?$/;
 /** Deno fixes the named exports of a built-in module at its first import, which for these precedes the host's patches. */
 const PATCHED_BUILTIN = /^node:(?:crypto|zlib|process|(?:fs|timers|dns)(?:\/promises)?)$/;
 const TYPESCRIPT = /\.m?ts(?:\?|$)/;
-/** Node cannot load a module for these reasons, which a compiler or a bundler would accept. */
-const COMPILER_CODES: readonly unknown[] = [
-  "ERR_MODULE_NOT_FOUND",
-  "ERR_UNSUPPORTED_DIR_IMPORT",
-  "ERR_UNKNOWN_FILE_EXTENSION",
-];
+/** An import of anything but kvorum and Node, an `application`, or an imported name that may be a type without `type`. */
+const NEEDS_COMPILER =
+  /\b(?:from|import)\s*\(?\s*["'](?!kvorum[/"']|node:)|\bapplication\s*[:(,]|\bimport\s*\{(?:[^}]*,)?\s*[A-Z]/;
+/** TypeScript that is more than types: enums, namespaces, parameter properties, decorators, assertions in angle brackets and `import =`. */
+const NOT_ERASABLE =
+  /\b(?:enum|namespace|module|accessor)\s+\w|\bconstructor\s*\(|^\s*@\w|[=(,:]\s*<\w|\b(?:import\s+\w+|export)\s*=/m;
 
 /** The modules that the script has imported, directly or not. A package has no query. */
 const queriesByUrl = new Map<string, string | undefined>();
@@ -61,6 +60,9 @@ export async function importScriptModule(file: string): Promise<unknown> {
   importedFiles.byScript.clear();
   importedFiles.asApplication.clear();
   scriptFile = realpathSync(file);
+  if (!hasCompiler && needsCompiler(scriptFile)) {
+    await outsideScript(addCompiler);
+  }
   const url = withQuery(pathToFileURL(scriptFile).href, scriptQuery);
   queriesByUrl.set(url, scriptQuery);
   resolvedUrls.add(url);
@@ -97,23 +99,21 @@ export function registerModuleHooks(): void {
   }
 }
 
-/**
- * Lets tsx compile from now on, if that may help with what an import threw. It takes longer to start, but knows enums, JSX, imports of
- * types without `type`, imports without a suffix, and tsconfig.json. Those errors precede the evaluation of any module.
- * @returns whether to import again
- */
-export async function addCompilerFor(thrown: unknown): Promise<boolean> {
-  if (hasCompiler || !(thrown instanceof SyntaxError || COMPILER_CODES.includes(codeOf(thrown)))) {
-    return false;
-  }
+/** Decided before any module is evaluated. Node alone starts faster, so it runs a script that needs no more than stripped types. */
+function needsCompiler(file: string): boolean {
+  const source = readFileSync(file, "utf8");
+  return NEEDS_COMPILER.test(source) || (TYPESCRIPT.test(file) && NOT_ERASABLE.test(source));
+}
+
+/** Lets tsx compile from now on. It knows enums, JSX, imports of types without `type`, imports without a suffix, and tsconfig.json. */
+async function addCompiler(): Promise<void> {
   hasCompiler = true;
   hooks?.deregister();
   process.setSourceMapsEnabled(true);
-  await outsideScript(async () => (await importModule<typeof import("tsx/esm/api")>("tsx/esm/api")).register());
+  (await importModule<typeof import("tsx/esm/api")>("tsx/esm/api")).register();
   // What tsx does while it compiles, such as writing its cache, is not the script's work.
   const load: LoadHookSync = (url, context, next) => outsideScript(() => next(url, context));
   hooks = module.registerHooks?.({ resolve, ...(canAddLoadHook() && { load }) });
-  return true;
 }
 
 export function hasRequestedModules(): boolean {

@@ -4,6 +4,9 @@ import { z } from "zod";
 import { durationText, nameText, positiveDurationText } from "../common-schema.ts";
 import { FAULT_REPEATS_MAX, RANDOM_FAULTS_MAX } from "../limits.ts";
 
+/** A fault as a timeline writes it. */
+export type FaultInput = z.input<typeof plannedFaultSchema>;
+
 const regionOrLearners = z.string().optional().describe("default: all learners");
 
 const conditionSchema = z

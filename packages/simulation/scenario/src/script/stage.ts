@@ -11,6 +11,7 @@ import { exceptionText, type Task } from "../host/task.ts";
 import { TaskRequests } from "../host/task-requests.ts";
 import { OPERATION_KINDS, type OperationKind } from "../recording/operation-kind.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
+import type { FaultInput } from "../schema/timeline-schema.ts";
 import type { Timeline } from "../timeline/timeline.ts";
 import { Measurement } from "./measurement.ts";
 import { createStageProbe, type StageProbe } from "./stage-probe.ts";
@@ -36,7 +37,7 @@ export interface Stage<App = unknown> {
   /** The statuses of the nodes that respond. */
   statuses(): Promise<readonly ClusterNodeStatus[]>;
   /** Injects a fault like a timeline step. It is healed when the load ends. */
-  inflict(action: FaultAction): Promise<FaultEffect>;
+  inflict(fault: FaultInput | FaultAction): Promise<FaultEffect>;
   /**
    * Records `work` as one operation of the region, in place of the calls that it makes. If they contradict the region or the kind,
    * a check fails. A KvorumError counts as a failed operation, and gives null. Any other exception is rethrown.
@@ -121,7 +122,7 @@ export function createStage(parts: StageParts): Stage {
       };
     },
     statuses: () => serve(statuses),
-    inflict: (action) => serve(() => timeline.inflict(action)),
+    inflict: (fault) => serve(() => timeline.inflict(fault)),
     measure: async (name, kind, work) =>
       await measure(parts, { region: resolveClientRegion(cluster.topology, name), kind }, work),
     count: (name, by) => {

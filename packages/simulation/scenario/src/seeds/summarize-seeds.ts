@@ -1,10 +1,12 @@
 // Summarizes one scenario over many seeds: each metric's range, the failed seeds, and the worst one. Virtual time only:
 // there a seed determines the run, so the worst one can be replayed.
+import { sumOf } from "@kvorum/base";
 import { medianOf } from "@kvorum/measurements";
 import {
   combine,
   findResult,
   formatOf,
+  functionRowsOf,
   isReportOk,
   outcomeOf,
   type Report,
@@ -46,7 +48,14 @@ export interface SeedSummary {
   readonly failed: readonly FailedSeed[];
   /** The seeds with inconclusive checks. */
   readonly inconclusive: readonly FailedSeed[];
-  /** The seed with the most failed checks, then inconclusive ones, then lost writes; ties go to the highest p99 replication lag in any region. */
+  /** Why operations failed: one per function, kind of exception and line, with the text of its first seed. */
+  readonly exceptions: readonly {
+    readonly name: string;
+    readonly place: string | null;
+    readonly text: string;
+    readonly seeds: readonly number[];
+  }[];
+  /** The seed with the most failed checks, then inconclusive ones, then lost writes, then failed functions; ties go to the highest p99 replication lag in any region. */
   readonly worstSeed: number;
   readonly figures: readonly SeedRange[];
   /** Metrics that never ended under these seeds, or are known only from below. Their ranges cover the other seeds. */
@@ -82,6 +91,7 @@ export function summarizeSeeds(reports: readonly Report[]): SeedSummary {
       failuresOf(b) - failuresOf(a) ||
       inconclusiveOf(b).length - inconclusiveOf(a).length ||
       b.durability.lost - a.durability.lost ||
+      failedFunctionsOf(b) - failedFunctionsOf(a) ||
       lagOf(b) - lagOf(a),
   )[0];
   // A count of outages says nothing about a scenario that never has one.
@@ -105,6 +115,7 @@ export function summarizeSeeds(reports: readonly Report[]): SeedSummary {
     inconclusive: reports
       .map((report) => ({ seed: report.seed, checks: inconclusiveOf(report) }))
       .filter(({ checks }) => checks.length > 0),
+    exceptions: exceptionsOf(reports),
     worstSeed: worst?.seed ?? 0,
     figures: byMetric.flatMap((all) => seedRangeOf(all.filter(({ high }) => high < Infinity))),
     unbounded: byMetric
@@ -120,6 +131,27 @@ export function summarizeSeeds(reports: readonly Report[]): SeedSummary {
 /** The minimum, median and maximum, each with its unit and range. */
 export function formatSeedRange(range: SeedRange): readonly string[] {
   return (["min", "median", "max"] as const).map((it) => withMargin(range, it, range[it], formatOf(range.figure)));
+}
+
+/** One line per exception. */
+export function seedExceptionLines({ exceptions }: SeedSummary): readonly string[] {
+  return exceptions.map(({ name, place, text, seeds }) => {
+    const which = seeds.length === 1 ? `seed ${seeds[0]}` : `${seeds.length} seeds, such as ${seeds[0]}`;
+    return `${which}: ${name} failed${place === null ? "" : ` at ${place}`}: ${text}`;
+  });
+}
+
+function exceptionsOf(reports: readonly Report[]): SeedSummary["exceptions"] {
+  const all = reports.flatMap((report) =>
+    functionRowsOf(report).flatMap(({ name, exceptions }) => exceptions.map((it) => ({ ...it, name, seed: report.seed }))),
+  );
+  return [...Map.groupBy(all, ({ name, kind, place }) => JSON.stringify([name, kind, place])).values()].flatMap((same) =>
+    same.slice(0, 1).map(({ name, place, text }) => ({ name, place, text, seeds: [...new Set(same.map(({ seed }) => seed))] })),
+  );
+}
+
+function failedFunctionsOf(report: Report): number {
+  return sumOf(functionRowsOf(report), ({ failed }) => failed);
 }
 
 function failuresOf({ checks }: Report): number {

@@ -12,6 +12,8 @@ import {
   type FaultEffect,
   FaultRunner,
   failureText,
+  faultActionSchema,
+  plannedFaultSchema,
   type InjectedFault,
   labelFault,
   labelPlannedFault,
@@ -20,9 +22,10 @@ import {
   resolveFault,
 } from "@kvorum/cluster";
 import type { FailoverRow, FaultRow } from "@kvorum/report";
+import { schemaProblems } from "@kvorum/wan";
 import { CONDITION_POLL_MS, LIVE_CONDITION_POLL_MS } from "../limits.ts";
 import { placesIn } from "../schema/find-place.ts";
-import type { Condition, TimelineStep } from "../schema/timeline-schema.ts";
+import type { Condition, FaultInput, TimelineStep } from "../schema/timeline-schema.ts";
 import { createCondition, describeCondition } from "./condition.ts";
 import { actionOf, drawFaults } from "./random-faults.ts";
 
@@ -129,9 +132,11 @@ export class Timeline {
 
   /**
    * Injects a fault outside the steps. It is reported and healed like theirs.
-   * @throws KvorumError whatever the cluster throws
+   * @param fault as in a step, or with its datacenters named
+   * @throws KvorumError invalid_argument — it is neither; and whatever the cluster throws
    */
-  async inflict(action: FaultAction): Promise<FaultEffect> {
+  async inflict(fault: FaultAction | FaultInput): Promise<FaultEffect> {
+    const action = faultActionSchema.safeParse(fault).success ? (fault as FaultAction) : await this.#resolve(fault);
     return await (await this.#inject(action, { forMs: null })).effect;
   }
 
@@ -142,6 +147,18 @@ export class Timeline {
    */
   async healAll(): Promise<readonly string[]> {
     return await this.#runner.healAll();
+  }
+
+  async #resolve(fault: unknown): Promise<FaultAction> {
+    const planned = plannedFaultSchema.safeParse(fault);
+    if (!planned.success) {
+      const problems = schemaProblems(planned.error.issues, fault).map(({ message }) => message);
+      throw new KvorumError("invalid_argument", `inflict() takes a fault as in a timeline: ${problems.join("; ")}`);
+    }
+    const polled = await this.#statusPoller.poll();
+    const random = this.#options.random.stream(`inflict/${this.#rows.length}`);
+    const places = placesIn({ topology: this.#options.cluster.topology, polled, random });
+    return this.#withPrimaryDown(resolveFault(planned.data, places), polled);
   }
 
   async #runStep(step: TimelineStep, context: StepContext): Promise<void> {

@@ -57,8 +57,11 @@ export function commandsOf(runtime: Runtime, file: string): readonly RuntimeComm
   const installed = directories.map((directory) => join(directory, "node_modules", "deno", "deno")).find(existsSync);
   // Deno would look for the configuration beside the main module, which is kvorum's.
   const config = directories.map(findDenoConfigIn).find((path) => path !== undefined);
-  const hasConfig = config === undefined || flags.some((flag) => flag.startsWith("--config="));
-  const args = ["run", "--allow-all", "--quiet", ...flags, ...(hasConfig ? [] : ["--config", config])];
+  const hasManifest = directories.some((directory) => existsSync(join(directory, "package.json")));
+  // Without any manifest, kvorum's package.json would make Deno expect the `npm:` imports in a node_modules directory.
+  const ownFlags = config !== undefined ? ["--config", config] : hasManifest ? [] : ["--node-modules-dir=none", "--no-config"];
+  const hasConfigFlag = flags.some((flag) => flag.startsWith("--config="));
+  const args = ["run", "--allow-all", "--quiet", ...flags, ...(hasConfigFlag ? [] : ownFlags)];
   return [{ executable: installed ?? "deno", args }];
 }
 
