@@ -93,6 +93,7 @@ async function runHere(context: CliContext, run: Run): Promise<Attempt> {
     // The parent of a process on Deno reports it instead.
     if (code === 0 && NODE_PARENT === null) {
       reportNoVerdict(context);
+      process.exitCode = 1;
     }
   };
   process.on("exit", onExit);
@@ -107,7 +108,9 @@ async function runHere(context: CliContext, run: Run): Promise<Attempt> {
 
 /** The host keeps a script from exiting, but cannot know every way to end a process. */
 function reportNoVerdict({ stderr, errorPaint, setExitCode }: CliContext): void {
-  stderr.write(`${errorPaint.bad("kvorum: the script or its application ended the process before the run had a verdict")}\n`);
+  stderr.write(
+    `${errorPaint.bad("kvorum: the script or its application ended the process before the run had a verdict")}\n`,
+  );
   setExitCode(1);
 }
 

@@ -1,7 +1,9 @@
-// Gives an application the clock and the random values of the tool that runs it. Other code, such as a test runner's, keeps the real ones.
+// Gives an application the clock and the random values of the tool that runs it, and tells the tool about its real work.
+// Other code, such as a test runner's, keeps the real ones.
 import nodeCrypto, { randomUUID } from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
 import type { Prng } from "@kvorum/base";
+import { type FindTracker, interceptRealWork } from "./real-work.ts";
 import { type ApplicationClock, replaceClocks } from "./replace-clocks.ts";
 import { interceptCalls } from "./replace-properties.ts";
 
@@ -15,26 +17,23 @@ export interface ApplicationRandom {
 /** Each function is about the calling code, and returns undefined if that keeps what it had before. */
 interface Environment {
   readonly findClock: () => ApplicationClock | undefined;
-  readonly findRandom?: () => ApplicationRandom | undefined;
-  /** The result starts a call of crypto.subtle, and keeps virtual time from advancing until it ends. */
-  readonly findCompute: () => ((start: () => Promise<unknown>) => Promise<unknown>) | undefined;
+  readonly findRandom: () => ApplicationRandom | undefined;
+  readonly findRealWork: FindTracker;
 }
 
 /** For each replacement of randomUUID, the function that finds its random values. */
 const finders = new WeakMap<object, unknown>();
 
 /** @param ended restores the globals */
-export function hostEnvironment({ findClock, findRandom, findCompute }: Environment, ended: AbortSignal): void {
+export function hostEnvironment({ findClock, findRandom, findRealWork }: Environment, ended: AbortSignal): void {
   replaceClocks(findClock, ended);
-  if (findRandom !== undefined) {
-    replaceRandom(findRandom, ended);
-  }
-  const intercept = interceptCalls(findCompute, ended);
-  // jsdom has no crypto.subtle.
-  for (const name of crypto.subtle ? Object.getOwnPropertyNames(Object.getPrototypeOf(crypto.subtle)) : []) {
-    if (name !== "constructor") {
-      intercept(crypto.subtle, name, (compute, { real }) => compute(async () => await real()));
-    }
+  replaceRandom(findRandom, ended);
+  interceptRealWork(findRealWork, ended);
+  // Updating the named exports of all built-in modules costs as much as a short search. They keep the replacements of the first
+  // search, which work for later ones too and call the real functions in between.
+  finders.set(nodeCrypto.randomUUID, findRandom);
+  if (finders.get(randomUUID) !== findRandom) {
+    syncBuiltinESMExports();
   }
 }
 
@@ -52,12 +51,6 @@ function replaceRandom(findRandom: () => ApplicationRandom | undefined, ended: A
     const [min, max] = typeof second === "number" ? [Number(first), second] : [0, Number(first)];
     return real() === undefined ? undefined : random.streamFor("bytes").integer(min, max - 1);
   });
-  // Updating the named exports of all built-in modules costs as much as a short search. They keep the replacements of the first
-  // search, which work for later ones too and call the real functions in between.
-  finders.set(nodeCrypto.randomUUID, findRandom);
-  if (finders.get(randomUUID) !== findRandom) {
-    syncBuiltinESMExports();
-  }
 }
 
 function overwrite(view: unknown, prng: Prng): unknown {

@@ -2,7 +2,7 @@
 export { ApplicationTimers, type Timer } from "./application-timers.ts";
 export { type ApplicationRandom, hostEnvironment } from "./environment.ts";
 export { replaceNodeClocks } from "./node-clocks.ts";
-export { interceptRealWork, type RealWork, type RealWorkTracker } from "./real-work.ts";
+export type { RealWork, RealWorkTracker } from "./real-work.ts";
 export type { ApplicationClock } from "./replace-clocks.ts";
 export { interceptCalls, replaceProperties } from "./replace-properties.ts";
 export {

@@ -1,4 +1,5 @@
 // Tells a tool about the asynchronous work that an application starts in the real world, which virtual time would otherwise overtake.
+import { createRequire } from "node:module";
 import process from "node:process";
 import type { Transform } from "node:stream";
 import { promisify } from "node:util";
@@ -8,8 +9,8 @@ import { type Intercept, type InterceptedCall, interceptCalls, replaceProperties
 export interface RealWork {
   /** The function that started it. */
   readonly name: string;
-  /** It waits for another program, whose time a user would notice. Otherwise it computes or uses a local file. */
-  readonly isRemote: boolean;
+  /** `fetch` waits for another program, whose time a user would notice. `local` uses a file or another resource of this machine. */
+  readonly kind: "computation" | "local" | "fetch";
 }
 
 export interface RealWorkTracker {
@@ -18,7 +19,7 @@ export interface RealWorkTracker {
   /** @returns a promise with the result of `result` */
   track<T>(work: RealWork, result: Promise<T>): Promise<T>;
   /** The caller has started work whose end is unknown, such as a message to a socket. */
-  noteUntracked(name: string): void;
+  noteUntracked?(name: string): void;
 }
 
 interface DenoFile {
@@ -27,7 +28,13 @@ interface DenoFile {
   close(): void;
 }
 
+/** The tracker of the calling code for that kind of work; undefined if virtual time does not wait for it. */
+export type FindTracker = (kind: RealWork["kind"]) => RealWorkTracker | undefined;
+
 type Track = Intercept<RealWorkTracker>;
+
+/** An import would fix the modules' named exports under Deno. */
+const load = process.getBuiltinModule ?? createRequire(process.execPath);
 
 /** These call back more than once or never, or take their function for another purpose. File streams call `read` and `write`. */
 const NOT_A_REQUEST = /^[A-Z_]|Sync$|watch|Stream$|^constructor$/;
@@ -35,49 +42,71 @@ const CRYPTO_FUNCTIONS =
   /^(?:argon2|checkPrime|(?:de|en)capsulate|diffieHellman|generate.*|hkdf|pbkdf2|random(?:Bytes|Fill|Int)|scrypt|sign|verify)$/;
 const ZLIB_FUNCTIONS = /^(?:(?:de|in)flate|gzip|g?unzip|brotli|zstd)/;
 
-export function interceptRealWork(findTracker: () => RealWorkTracker | undefined): void {
-  const intercept = interceptCalls(findTracker);
-  const load = process.getBuiltinModule;
+/** @param ended restores the functions */
+export function interceptRealWork(find: FindTracker, ended: AbortSignal): void {
+  const interceptFor = (kind: RealWork["kind"]): Track => interceptCalls(() => find(kind), ended);
+  const intercept = interceptFor("local");
   const deno = "deno" in process.versions ? Reflect.get(globalThis, "Deno") : undefined;
-  const local = (target: object | undefined, isIncluded = (_: string): boolean => true): void => {
+  const replace = (
+    kind: RealWork["kind"],
+    target: object | undefined,
+    isIncluded = (_: string): boolean => true,
+  ): void => {
     for (const name of requestsOf(target).filter(isIncluded)) {
       const track = (tracker: RealWorkTracker, call: InterceptedCall): unknown =>
-        trackCall(tracker, { name, isRemote: false }, call);
+        trackCall(tracker, { name, kind }, call);
       const original = Object(target)[name];
       // util.promisify would call the function's own promise form, which cannot be replaced in place.
       if (promisify.custom in original) {
         const forms = { promised: original[promisify.custom] };
-        intercept(forms, "promised", track);
-        replaceProperties(Object(target), {
-          [name]: Object.assign(original.bind(target), { [promisify.custom]: forms.promised }),
-        });
+        interceptCalls(() => find(kind))(forms, "promised", track);
+        replaceProperties(
+          Object(target),
+          {
+            [name]: Object.assign(original.bind(target), { [promisify.custom]: forms.promised }),
+          },
+          ended,
+        );
       }
-      intercept(target, name, track);
+      interceptFor(kind)(target, name, track);
     }
   };
-  local(load("node:crypto"), (name) => CRYPTO_FUNCTIONS.test(name));
-  local(load("node:zlib"), (name) => ZLIB_FUNCTIONS.test(name));
-  local(Reflect.get(globalThis, "WebAssembly"), (name) => /^(?:compile|instantiate)/.test(name));
-  local(Blob.prototype);
-  local(load("node:fs"));
-  local(load("node:fs/promises"));
+  replace("computation", load("node:crypto"), (name) => CRYPTO_FUNCTIONS.test(name));
+  replace("computation", load("node:zlib"), (name) => ZLIB_FUNCTIONS.test(name));
+  replace("local", Reflect.get(globalThis, "WebAssembly"), (name) => /^(?:compile|instantiate)/.test(name));
+  replace("local", Blob.prototype);
+  replace("local", load("node:fs"));
+  replace("local", load("node:fs/promises"));
   for (const target of deno === undefined ? [] : [deno, deno.FsFile.prototype]) {
-    local(target, (name) => `${name}Sync` in target);
+    replace("local", target, (name) => `${name}Sync` in target);
   }
   if (deno !== undefined) {
-    interceptFileStreams(deno.FsFile.prototype, findTracker);
+    interceptFileStreams(deno.FsFile.prototype, () => find("local"), ended);
   }
   // The class of file handles is not exported.
-  intercept(load("node:fs/promises"), "open", async (tracker, { real }) => {
+  intercept(load("node:fs/promises"), "open", async (_, { real }) => {
     const handle = Object(await real());
     for (const name of new Set([...requestsOf(Object.getPrototypeOf(handle)), "close"])) {
-      intercept(handle, name, (_, call) => trackCall(tracker, { name, isRemote: false }, call));
+      interceptCalls(() => find("local"))(handle, name, (own, call) => trackCall(own, { name, kind: "local" }, call));
     }
     return handle;
   });
-  interceptStreams(intercept);
-  interceptFetch(intercept);
+  // jsdom has no crypto.subtle.
+  for (const name of crypto.subtle ? requestsOf(Object.getPrototypeOf(crypto.subtle)) : []) {
+    interceptFor("computation")(crypto.subtle, name, (tracker, { real }) =>
+      tracker.track(
+        { name: "crypto.subtle", kind: "computation" },
+        tracker.outside(async () => await real()),
+      ),
+    );
+  }
+  interceptStreams(interceptFor("computation"));
+  interceptFetch(interceptFor("fetch"));
   interceptMessages(intercept, deno);
+  // A server that listens on localhost, as Fastify's does, looks up its addresses.
+  intercept(load("node:dns"), "lookup", (tracker, call) =>
+    call.values[0] === "localhost" ? trackCall(tracker, { name: "lookup", kind: "local" }, call) : call.real(),
+  );
 }
 
 function requestsOf(target: object | undefined): readonly string[] {
@@ -132,7 +161,11 @@ function byteStreamOf(chunks: AsyncGenerator): ReadableStream {
 }
 
 /** Deno's own streams of a file bypass its methods. These use them, and close the file at their end as Deno's do. */
-function interceptFileStreams(prototype: object, findTracker: () => RealWorkTracker | undefined): void {
+function interceptFileStreams(
+  prototype: object,
+  findTracker: () => RealWorkTracker | undefined,
+  ended: AbortSignal,
+): void {
   const streams = {
     readable: (file: DenoFile) =>
       new ReadableStream({
@@ -161,10 +194,11 @@ function interceptFileStreams(prototype: object, findTracker: () => RealWorkTrac
       }),
   };
   for (const [name, create] of Object.entries(streams)) {
-    const native = Object.getOwnPropertyDescriptor(prototype, name)?.get;
+    const original = Object.getOwnPropertyDescriptor(prototype, name) ?? {};
+    ended.addEventListener("abort", () => Object.defineProperty(prototype, name, original));
     Object.defineProperty(prototype, name, {
       get(this: DenoFile): unknown {
-        const value = findTracker() === undefined ? native?.call(this) : create(this);
+        const value = findTracker() === undefined ? original.get?.call(this) : create(this);
         Object.defineProperty(this, name, { value });
         return value;
       },
@@ -174,7 +208,7 @@ function interceptFileStreams(prototype: object, findTracker: () => RealWorkTrac
 
 /** The streams of node:zlib, which are also behind Node's CompressionStream, compute one chunk at a time in the thread pool. */
 function interceptStreams(intercept: Track): void {
-  let base: object | null = process.getBuiltinModule("node:zlib").Gzip.prototype;
+  let base: object | null = load("node:zlib").Gzip.prototype;
   while (base !== null && !Object.hasOwn(base, "_transform")) {
     base = Object.getPrototypeOf(base);
   }
@@ -189,7 +223,7 @@ function interceptStreams(intercept: Track): void {
       return stream;
     };
     tracker.outside(() => real([chunk, encoding, () => resolve(callback as () => void)]));
-    void tracker.track({ name: "a zlib stream", isRemote: false }, promise).then((finish) => {
+    void tracker.track({ name: "a zlib stream", kind: "computation" }, promise).then((finish) => {
       Reflect.deleteProperty(stream, "push");
       Reflect.deleteProperty(stream, "destroy");
       for (const output of outputs) {
@@ -210,12 +244,11 @@ function interceptFetch(intercept: Track): void {
       await Promise.allSettled([response.clone().arrayBuffer()]);
       return response;
     };
-    return tracker.track({ name: "fetch", isRemote }, tracker.outside(receive));
+    return tracker.track({ name: "fetch", kind: isRemote ? "fetch" : "local" }, tracker.outside(receive));
   });
 }
 
 function interceptMessages(intercept: Track, deno: Record<string, { prototype: object }> | undefined): void {
-  const load = process.getBuiltinModule;
   const prototypeOf = (name: string): object | undefined => Reflect.get(globalThis, name)?.prototype;
   const senders: readonly (readonly [string, object | undefined, ...string[]])[] = [
     ["a socket", load("node:net").Socket.prototype, "connect", "write"],
@@ -235,7 +268,7 @@ function interceptMessages(intercept: Track, deno: Record<string, { prototype: o
     for (const name of names) {
       intercept(target, name, (tracker, { self, real }) => {
         if (self !== process.stdout && self !== process.stderr) {
-          tracker.noteUntracked(description);
+          tracker.noteUntracked?.(description);
         }
         return real();
       });

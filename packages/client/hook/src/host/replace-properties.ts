@@ -1,5 +1,7 @@
 // Changes to globals and prototypes.
 
+const RESTORERS = new WeakMap<AbortSignal, (() => unknown)[]>();
+
 /** Sets properties of `target` and restores them when `signal` is aborted. */
 export function replaceProperties(
   target: object,
@@ -9,10 +11,26 @@ export function replaceProperties(
   for (const [name, value] of Object.entries(values)) {
     const original = Object.getOwnPropertyDescriptor(target, name);
     Object.defineProperty(target, name, { value, writable: true, configurable: true });
-    signal?.addEventListener("abort", () =>
-      original === undefined ? Reflect.deleteProperty(target, name) : Object.defineProperty(target, name, original),
-    );
+    if (signal !== undefined) {
+      restorersOf(signal).unshift(() =>
+        original === undefined ? Reflect.deleteProperty(target, name) : Object.defineProperty(target, name, original),
+      );
+    }
   }
+}
+
+/** The latest comes first, since a property may be replaced twice. */
+function restorersOf(signal: AbortSignal): (() => unknown)[] {
+  const restorers = RESTORERS.get(signal) ?? [];
+  if (!RESTORERS.has(signal)) {
+    RESTORERS.set(signal, restorers);
+    signal.addEventListener("abort", () => {
+      for (const restore of restorers) {
+        restore();
+      }
+    });
+  }
+  return restorers;
 }
 
 export interface InterceptedCall {

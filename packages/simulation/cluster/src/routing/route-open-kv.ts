@@ -6,6 +6,7 @@ import {
   HANDLE_ROUTER,
   hostEnvironment,
   interceptOpenKv,
+  type RealWorkTracker,
   type Route,
   type Timer,
 } from "@kvorum/hook/host";
@@ -53,16 +54,40 @@ export function routeOpenKv(
   cluster.closing.addEventListener("abort", () => routing.abort(), { signal: ended });
   interceptOpenKv(routing)(routeTo(region));
   if (virtualTime) {
-    const clock = createClusterClock(cluster, ended);
-    hostEnvironment({ findClock: () => clock, findCompute: () => (start) => cluster.suspendDuring(start()) }, ended);
+    hostOnClusterTime(cluster, ended);
   }
   return { inRegion: (name, work) => HANDLE_ROUTER.run(routeTo(name), work), [Symbol.dispose]: () => routing.abort() };
+}
+
+/** Time does not wait for `fetch`: a test may call its own server, whose handler needs the cluster. */
+function hostOnClusterTime(cluster: EmulatedCluster, ended: AbortSignal): void {
+  const clock = createClusterClock(cluster, ended);
+  let isOutside = false;
+  const tracker: RealWorkTracker = {
+    outside: (work) => {
+      isOutside = true;
+      try {
+        return work();
+      } finally {
+        isOutside = false;
+      }
+    },
+    track: (_, result) => cluster.suspendDuring(result),
+  };
+  hostEnvironment(
+    {
+      findClock: () => (isOutside ? undefined : clock),
+      findRandom: () => undefined,
+      findRealWork: (kind) => (isOutside || ended.aborted || kind === "fetch" ? undefined : tracker),
+    },
+    ended,
+  );
 }
 
 /**
  * An application's clock on a cluster's time. A timer fires when the cluster's time reaches it. An application that
  * only sleeps would wait forever, so time skips to the next timer after a short real delay. Skipping at once would
- * fire every timeout while the application waits for real I/O.
+ * fire every timeout while the application waits for a socket.
  * @param ended cancels the pending timers
  */
 function createClusterClock(cluster: EmulatedCluster, ended: AbortSignal): ApplicationClock {

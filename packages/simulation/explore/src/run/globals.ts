@@ -5,12 +5,14 @@ import {
   type ApplicationRandom,
   ApplicationTimers,
   hostEnvironment,
+  type RealWork,
+  type RealWorkTracker,
   replaceNodeClocks,
 } from "@kvorum/hook/host";
 import { realTime } from "@kvorum/runtime";
 import { isCalledByApplication } from "@kvorum/sdk";
 import { START_WALL_MS } from "../limits.ts";
-import { type Context, currentContext, type Pinning, type Run } from "./run.ts";
+import { type Context, context, currentContext, type Pinning, type Run } from "./run.ts";
 import { captureStack } from "./stacks.ts";
 import { findWarmUpTimers } from "./warm-up-timers.ts";
 
@@ -25,7 +27,7 @@ export function prepareGlobals(): void {
 }
 
 export function replaceGlobals(ended: AbortSignal): void {
-  hostEnvironment({ findClock, findRandom, findCompute }, ended);
+  hostEnvironment({ findClock, findRandom, findRealWork }, ended);
   prepareGlobals();
 }
 
@@ -49,14 +51,26 @@ function findRandom(): ApplicationRandom | undefined {
   };
 }
 
-function findCompute(): ((start: () => Promise<unknown>) => Promise<unknown>) | undefined {
+/**
+ * The server that a `fetch` waits for may be an actor's, which needs the scheduler. In a replay a framework reads files to compile a
+ * route, and only at its first request.
+ */
+function findRealWork(kind: RealWork["kind"]): RealWorkTracker | undefined {
   const caller = findCaller();
-  if (caller === undefined || caller.run.isOver) {
+  if (
+    caller === undefined ||
+    caller.run.isOver ||
+    kind === "fetch" ||
+    (kind === "local" && caller.run.options.isReplay)
+  ) {
     return undefined;
   }
-  return (start) => {
-    caller.run.eventLoop.onProgress(caller.actor, "crypto");
-    return caller.run.eventLoop.track(start());
+  return {
+    outside: (work) => context.run(undefined, work),
+    track: (_, result) => {
+      caller.run.eventLoop.onProgress(caller.actor, "crypto");
+      return caller.run.eventLoop.track(result);
+    },
   };
 }
 

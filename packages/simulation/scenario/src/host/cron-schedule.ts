@@ -46,7 +46,8 @@ function scheduleOf(fields: readonly string[]): Schedule {
 /** Lists the values of each range that passes the end of its unit, such as the hours `22-2`. */
 function withoutWrapping(field: string, unit: number): string {
   const { first = 0, count = 0, names = "" } = UNITS[unit] ?? {};
-  const numberOf = (text: string): number => (/\d/.test(text) ? Number(text) : names.split(" ").indexOf(text.toUpperCase()) + 1);
+  const numberOf = (text: string): number =>
+    /\d/.test(text) ? Number(text) : names.split(" ").indexOf(text.toUpperCase()) + 1;
   return field.replace(/(\d+|[a-z]{3})-(\d+|[a-z]{3})(?:\/(\d+))?/gi, (range, from, to, step = "1") => {
     const [start, end] = [numberOf(from), numberOf(to)];
     if (start <= end || end < first || start >= first + count || Number(step) === 0) {

@@ -9,7 +9,8 @@ const EARLY_CALL =
   'a module reads or writes while it is imported, before the cluster exists; load it with application: () => import("./db.ts"), or move those calls into a function';
 
 /** The errors of resolving, compiling and linking, which precede the evaluation of the imported modules. */
-const UNLINKED = /cannot import|only Deno can import|Transform failed|does not provide an export|Cannot find (?:module|package)/;
+const UNLINKED =
+  /cannot import|only Deno can import|Transform failed|does not provide an export|Cannot find (?:module|package)/;
 
 /**
  * Its details name the runtime if the error may depend on it, and say whether another runtime would start the code a second time.

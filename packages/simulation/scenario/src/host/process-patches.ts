@@ -86,7 +86,7 @@ function patchServers(deno: object | undefined): void {
       }
       // A library such as supertest starts one for each request, and continues in its events.
       if (task.discard !== undefined) {
-        environment.waits?.noteUntracked("a server on a real port");
+        environment.waits?.noteUntracked?.("a server on a real port");
       }
       return outsideScript(real);
     });

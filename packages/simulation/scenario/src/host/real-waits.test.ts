@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { RealWaits } from "./real-waits.ts";
 
-const WORK = { name: "fetch", isRemote: false };
+const WORK = { name: "fetch", kind: "local" } as const;
 
 function attached(timeoutMs?: number) {
   const [waits, ended] = [new RealWaits(timeoutMs), new AbortController()];

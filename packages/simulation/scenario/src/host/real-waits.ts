@@ -54,7 +54,7 @@ export class RealWaits implements RealWorkTracker {
     return new Promise((deliver) => this.#add({ deliver, task }));
   }
 
-  track<T>({ name, isRemote }: RealWork, result: Promise<T>): Promise<T> {
+  track<T>({ name, kind }: RealWork, result: Promise<T>): Promise<T> {
     const task = scriptContext.getStore()?.task;
     const findPlace = capturePlace();
     const onTimeout = (): void => {
@@ -67,7 +67,7 @@ export class RealWaits implements RealWorkTracker {
       return result;
     }
     this.check(task, findPlace);
-    if (isRemote) {
+    if (kind === "fetch") {
       this.remote.add(findPlace() ?? "an unknown line");
     }
     return new Promise((resolve) => this.#add({ work, task, deliver: () => resolve(result) }));

@@ -7,7 +7,6 @@ import {
   type ApplicationRandom,
   hostEnvironment,
   hostStores,
-  interceptRealWork,
   replaceNodeClocks,
   replaceProperties,
   routedStores,
@@ -143,22 +142,16 @@ export function prepareProcess(): void {
   isPatched = true;
   const findClock = (): ScriptEnvironment["clock"] => findEnvironment()?.clock;
   hostEnvironment(
-    { findClock, findRandom: () => findEnvironment()?.random, findCompute },
+    { findClock, findRandom: () => findEnvironment()?.random, findRealWork: () => findEnvironment()?.waits },
     new AbortController().signal,
   );
   replaceNodeClocks(findClock);
-  interceptRealWork(() => findEnvironment()?.waits);
   patchProcess(reportUncaught);
   syncBuiltinESMExports();
 }
 
 function findEnvironment(): ScriptEnvironment | undefined {
   return scriptContext.getStore()?.environment;
-}
-
-function findCompute(): ((start: () => Promise<unknown>) => Promise<unknown>) | undefined {
-  const waits = findEnvironment()?.waits;
-  return waits && ((start) => waits.track({ name: "crypto.subtle", isRemote: false }, outsideScript(start)));
 }
 
 function randomOf(prng: Prng): ApplicationRandom {

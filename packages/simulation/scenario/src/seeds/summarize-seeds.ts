@@ -143,10 +143,15 @@ export function seedExceptionLines({ exceptions }: SeedSummary): readonly string
 
 function exceptionsOf(reports: readonly Report[]): SeedSummary["exceptions"] {
   const all = reports.flatMap((report) =>
-    functionRowsOf(report).flatMap(({ name, exceptions }) => exceptions.map((it) => ({ ...it, name, seed: report.seed }))),
+    functionRowsOf(report).flatMap(({ name, exceptions }) =>
+      exceptions.map((it) => ({ ...it, name, seed: report.seed })),
+    ),
   );
-  return [...Map.groupBy(all, ({ name, kind, place }) => JSON.stringify([name, kind, place])).values()].flatMap((same) =>
-    same.slice(0, 1).map(({ name, place, text }) => ({ name, place, text, seeds: [...new Set(same.map(({ seed }) => seed))] })),
+  return [...Map.groupBy(all, ({ name, kind, place }) => JSON.stringify([name, kind, place])).values()].flatMap(
+    (same) =>
+      same
+        .slice(0, 1)
+        .map(({ name, place, text }) => ({ name, place, text, seeds: [...new Set(same.map(({ seed }) => seed))] })),
   );
 }
 

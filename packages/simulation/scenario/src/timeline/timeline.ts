@@ -13,11 +13,11 @@ import {
   FaultRunner,
   failureText,
   faultActionSchema,
-  plannedFaultSchema,
   type InjectedFault,
   labelFault,
   labelPlannedFault,
   type PolledStatus,
+  plannedFaultSchema,
   requireControls,
   resolveFault,
 } from "@kvorum/cluster";

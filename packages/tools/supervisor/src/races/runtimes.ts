@@ -59,7 +59,8 @@ export function commandsOf(runtime: Runtime, file: string): readonly RuntimeComm
   const config = directories.map(findDenoConfigIn).find((path) => path !== undefined);
   const hasManifest = directories.some((directory) => existsSync(join(directory, "package.json")));
   // Without any manifest, kvorum's package.json would make Deno expect the `npm:` imports in a node_modules directory.
-  const ownFlags = config !== undefined ? ["--config", config] : hasManifest ? [] : ["--node-modules-dir=none", "--no-config"];
+  const ownFlags =
+    config !== undefined ? ["--config", config] : hasManifest ? [] : ["--node-modules-dir=none", "--no-config"];
   const hasConfigFlag = flags.some((flag) => flag.startsWith("--config="));
   const args = ["run", "--allow-all", "--quiet", ...flags, ...(hasConfigFlag ? [] : ownFlags)];
   return [{ executable: installed ?? "deno", args }];
