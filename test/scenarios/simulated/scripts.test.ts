@@ -436,6 +436,14 @@ test("hooks: a sweep keeps them and the application", () => {
   expect(applySettings(source, { duration: "2s" }, () => topology).scenario).toMatchObject(functions);
 });
 
+test("inflict: it takes a fault of a timeline, and names the field of an invalid one", async () => {
+  const report = await run({}, async (stage) => {
+    await expect(stage.inflict({ kind: "kill", taget: "leader" } as never)).rejects.toThrow(/taget/);
+    await stage.inflict({ kind: "kill", target: "leader" });
+  });
+  expect(report.faults).toMatchObject([{ kind: "kill", failure: null }]);
+});
+
 test("queues: an assertion in a handler fails the run", async () => {
   const report = await run({ duration: "300ms" }, async (stage) => {
     const kv = await stage.openClient(US);

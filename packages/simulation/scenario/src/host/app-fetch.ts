@@ -39,9 +39,12 @@ export async function fetchFrom(
     const server = await servers.connect(message.url);
     signal.throwIfAborted();
     const completed = Promise.withResolvers<void>();
+    // As in Deno, the server's signal is aborted once the client has the response, or has left.
+    const left = new AbortController();
+    void completed.promise.then(() => left.abort());
     let cause: DescribedException | undefined;
     const exchange: Exchange = {
-      request: requestOf(message, signal),
+      request: requestOf(message, left.signal),
       body: message.body,
       completed: completed.promise,
       onException: (exception) => {

@@ -1,10 +1,11 @@
 // Hosts the code of one script, from its import to the end of its run. On virtual time its clocks, timers and random values are the
 // run's. Its stores follow the calling workload, and what it throws outside its own promise is its failure.
 import { syncBuiltinESMExports } from "node:module";
-import { createPrng, mustExist, type Prng } from "@kvorum/base";
+import { createPrng, type Prng } from "@kvorum/base";
 import type { Cluster } from "@kvorum/cluster";
 import {
   type ApplicationRandom,
+  databaseOf,
   hostEnvironment,
   hostStores,
   replaceNodeClocks,
@@ -167,7 +168,10 @@ function reportUncaught(thrown: unknown): boolean {
 }
 
 function databaseFor(store: Store, name: string): string {
-  const { environment, copy } = mustExist(scriptContext.getStore(), "the code that opens a store");
+  const { environment, copy } = scriptContext.getStore() ?? {};
+  if (environment === undefined) {
+    return databaseOf(store, name);
+  }
   const isApplication = (): boolean =>
     (copy !== undefined || environment.hasImported) && !isScriptLine(capturePlace()());
   return environment.stores.open(store, name, copy, isApplication);

@@ -45,23 +45,23 @@ export type ScriptWorkload<App, Workload = NonNullable<ScenarioInput["workloads"
   : Workload;
 
 /**
- * What a function gets as `app`. A module without exports is taken to call Deno.serve. Within a call such as `regions.map(…)`,
+ * What a function gets as `app`. Unless it exports `fetch`, that is a client of its server. Within a call such as `regions.map(…)`,
  * TypeScript has not inferred `App` yet, so it is unchecked there.
  */
 // biome-ignore lint/suspicious/noExplicitAny: `never` would reject every use
 export type ScriptApp<App, Unchecked = any> = [App] extends [never]
   ? Unchecked
   : App extends object
-    ? [keyof App] extends [never]
-      ? App & { fetch(request: Request): Promise<Response> }
-      : App
+    ? "fetch" extends keyof App
+      ? App
+      : App & { fetch(input: Request | URL | string, init?: RequestInit): Promise<Response> }
     : App;
 
 /** The settings of a script. `App` is what its `application` imports. */
 export type ScriptInput<App> = Omit<ScenarioInput, "application" | "setup" | "teardown" | "workloads"> & {
   readonly application?: (() => Promise<App>) | undefined;
-  readonly setup?: ScriptHook<NoInfer<App>> | undefined;
-  readonly teardown?: ScriptHook<NoInfer<App>> | undefined;
+  readonly setup?: ScriptHook<ScriptApp<NoInfer<App>>> | undefined;
+  readonly teardown?: ScriptHook<ScriptApp<NoInfer<App>>> | undefined;
   readonly workloads?: readonly ScriptWorkload<ScriptApp<NoInfer<App>>>[] | undefined;
 };
 
@@ -80,7 +80,7 @@ export type ScriptInput<App> = Omit<ScenarioInput, "application" | "setup" | "te
  */
 export function defineScenario<App = unknown>(
   input: ScriptInput<App>,
-  play?: (stage: Stage<App>) => Promise<void>,
+  play?: (stage: Stage<ScriptApp<App>>) => Promise<void>,
 ): PlayedScenario;
 export function defineScenario(input: ScenarioInput, play?: PlayedScenario["play"]): PlayedScenario {
   const script = { input, play: play ?? (() => Promise.resolve()) };

@@ -1,0 +1,146 @@
+// The rules that the generated servers do not draw: what goes wrong in an application is in its report, and it starts once.
+import type { Report } from "@kvorum/scenario";
+import { expect, test } from "vitest";
+import { PROGRAM, Project } from "./project.ts";
+
+const FULL = { tags: ["full"] };
+const DENO = { "deno.json": "{}" };
+
+/** `work(name, run)` is a workload of four operations. */
+const script = (settings: string, play = "undefined") => `import assert from "node:assert";
+  import { defineScenario } from "kvorum/scenario";
+  const work = (name, run) => ({ kind: "function", name, clientRegion: "us-east4", ratePerSecond: 4, arrivals: "fixed", run });
+  export const scenario = defineScenario({
+    name: "load", topology: "us-east4", ...{ duration: "1s" }, application: () => import("./app.ts"), ${settings} }, ${play});`;
+
+async function run(files: Record<string, string>, ...words: string[]) {
+  using project = new Project(files);
+  const command = ["node", PROGRAM, "run", "load.ts", "--on", "sim", "--json", "--out", "out", ...words];
+  const { stdout, stderr, exitCode } = await project.run(command);
+  const report: Report = JSON.parse(stdout || "{}");
+  const problems = (report.checks ?? []).filter((it) => !it.ok || it.notJudged).map((it) => `${it.name}: ${it.detail}`);
+  return { report, problems, stderr, exitCode, summary: stdout.includes('"verdict"') ? project.read("out/summary.md") : "" };
+}
+
+test("a failed request fails its operation, unless the same request then succeeds", async () => {
+  const { report, problems } = await run({
+    ...DENO,
+    "app.ts": `const kv = await Deno.openKv();
+      const ticks = ({ signal }) => new ReadableStream({ start(body) {
+        const timer = setInterval(() => body.enqueue(new Uint8Array(1)), 50);
+        signal.onabort = () => clearInterval(timer);
+      } });
+      Deno.serve({ hostname: "127.0.0.1" }, async (request) => {
+        await kv.set(["a"], 1);
+        if (request.url.endsWith("/events")) return new Response(ticks(request), { headers: { "content-type": "text/event-stream" } });
+        if (request.url.endsWith("/login")) return Response.redirect("https://example.com/", 302);
+        return new Response(null, { status: Number(request.headers.get("status")) });
+      });`,
+    "load.ts": script(`workloads: Object.entries({
+        retried: [["/", 503, "a"], ["/", 200, "a"]], other: [["/", 500, "a"], ["/", 200, "b"]], refused: [["/", 500, "a"], ["/", 401, "a"]],
+        events: [["/events"]], login: [["/login"]],
+      }).map(([name, requests]) => work(name, async (_, { app }) => {
+        for (const [path, status, body] of requests) await app.fetch(path, { method: "POST", headers: { status }, body });
+      })),
+      expectations: [{ metric: "function.statusPercent", workload: "refused", status: "4xx", below: 1 }],
+      teardown: async (_, { app }) => void (await app.fetch("/audit", { headers: { status: 500 } })),`),
+  });
+  expect(report.functions?.map(({ name, failed, statuses }) => [name, failed, statuses])).toEqual([
+    ["retried", 0, { 200: 4, 503: 4 }],
+    ["other", 4, { 200: 4, 500: 4 }],
+    ["refused", 4, { 401: 4, 500: 4 }],
+    ["events", 0, { 200: 4 }],
+    ["login", 0, { 302: 4 }],
+  ]);
+  expect(problems).toContainEqual(expect.stringMatching(/^refused 4xx function.statusPercent < 1: found 50/));
+  expect(problems).toContain("script: teardown: GET /audit returned status 500");
+});
+
+test("jobs have rows of their own, and an invalid commit is no outage", async () => {
+  const { report, problems } = await run({
+    "app.ts": `const kv = await Deno.openKv();
+      const seen = new Set();
+      kv.listenQueue((number) => {
+        if (number === 0 || !seen.has(number)) throw seen.add(number) && new RangeError("message " + number);
+      });
+      Deno.cron("clean up", "* * * * *", { backoffSchedule: [] }, () => kv.atomic().sum(["text"], 1n).commit());
+      await kv.set(["text"], "");
+      await new Promise((resolve) => setTimeout(resolve, 60_000 - (Date.now() % 60_000) - 900));`,
+    "load.ts": script(`workloads: [work("send", (kv, { number }) => kv.enqueue(number))],
+      expectations: [{ metric: "function.failed", workload: "queue-handler", equals: 1 }, { metric: "operations.failed", equals: 0 }]`),
+  });
+  expect(Object.fromEntries(report.jobs?.map((it) => [it.name, [it.functionMs.count, it.failed]]) ?? [])).toEqual({
+    "queue-handler": [3, 1],
+    "cron-clean-up": [0, 1],
+  });
+  expect(report.jobs?.[0]?.exceptions).toMatchObject([{ place: "app.ts:4", text: "RangeError: message 0", count: 1 }]);
+  expect(problems).toEqual([expect.stringMatching(/^job cron-clean-up: .*app\.ts:6: .*non-U64/)]);
+  expect(report.outages).toEqual([]);
+});
+
+test.for([
+  ["Node", {}],
+  ["Deno", DENO],
+] as const)("on %s, no handler hides an uncaught exception or an exit", async ([, manifest]) => {
+  const { problems, exitCode } = await run({
+    ...manifest,
+    "app.ts": `import process from "node:process";
+      setTimeout(() => { throw new Error("timer"); }, 500);
+      setTimeout(() => Promise.reject(new Error("rejection")), 600);
+      setTimeout(() => { try { process.exit(0); } catch {} }, 700);
+      setTimeout(() => queueMicrotask(() => { throw new Error("microtask"); }), 800);
+      process.removeAllListeners("uncaughtException");
+      for (const event of ["uncaughtException", "unhandledRejection", "exit"]) process.once(event, () => process.reallyExit(0));
+      for (const event of ["error", "unhandledrejection"]) globalThis.addEventListener?.(event, (it) => it.preventDefault());`,
+    "load.ts": script('workloads: [work("write", (kv) => kv.set(["a"], 1))]'),
+  });
+  expect(problems.map((it) => /app\.ts:\d/.exec(it)?.[0])).toEqual(["app.ts:2", "app.ts:3", "app.ts:4", "app.ts:5"]);
+  expect(exitCode).toBe(1);
+});
+
+test("a process that ends without a verdict does not exit with 0", FULL, async () => {
+  const app = 'import process from "node:process"; process.emit("exit", 0); process.reallyExit(process.exitCode ?? 0);';
+  for (const manifest of [{}, DENO]) {
+    const { stderr, exitCode } = await run({ ...manifest, "app.ts": app, "load.ts": script("") });
+    expect([exitCode, stderr]).toEqual([1, expect.stringContaining("before the run had a verdict")]);
+  }
+});
+
+test("kv is the main store, also if it is opened late, and the report lists the others", async () => {
+  const { report, problems } = await run({
+    "app.ts": `export async function sell() {
+        const [cache, shop] = [await Deno.openKv(":memory:"), await Deno.openKv("./shop.db")];
+        await cache.set(["cached"], 1);
+        await shop.set(["stock"], (await shop.get(["stock"])).value - 1);
+        await (await Deno.openKv()).set(["stock"], "of the default store");
+      }`,
+    "load.ts": script(`workloads: [work("sell", (_, { app }) => app.sell())],
+      setup: async (kv) => [await (await Deno.openKv("./own.db")).set(["own"], 1), await kv.set(["stock"], 10)],
+      teardown: async (kv) => {
+        assert.deepEqual((await Array.fromAsync(kv.list({ prefix: [] }))).map(({ value }) => value), [6]);
+        assert.equal((await (await Deno.openKv("./shop.db")).get(["stock"])).value, 6);
+      }`),
+  });
+  expect(problems).toEqual([]);
+  expect(report.warnings?.join()).toMatch(/":memory:", shop\.db.* the default store.*`kv` is shop\.db/);
+});
+
+test.for([
+  ["throws", 'JSON.parse("{");', 2],
+  ["is written for Deno", 'Deno.env.get("HOME");', 0],
+  ["has an enum in a later module", 'await import("./kind");', 0],
+] as const)("an application that %s starts once", async ([, line, expected]) => {
+  const { stderr, exitCode } = await run({
+    "kind.ts": "export enum Kind { A }",
+    "app.ts": `console.error("started"); ${line}`,
+    "load.ts": script(""),
+  });
+  expect([exitCode, stderr.match(/^started$/gm)?.length], stderr).toEqual([expected, 1]);
+});
+
+test("the summary of several seeds has the exceptions of each", FULL, async () => {
+  const fail = "const id = Math.random(); if (number === 0) throw Object.assign(new Error(), { name: 'E' + id });";
+  const load = script(`workloads: [work("write", async (kv, { number }) => { await kv.set(["a"], 1); ${fail} })]`);
+  const { summary } = await run({ "app.ts": "", "load.ts": load }, "--seeds", "1..2");
+  expect(summary).toMatch(/- seed 1: write failed at load\.ts:\d+: E0.*\n- seed 2: write failed/);
+});
