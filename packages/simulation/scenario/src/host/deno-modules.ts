@@ -92,6 +92,10 @@ const load: LoadHookSync = (url, context, next) => {
   if (!url.startsWith("file:")) {
     return next(url, context);
   }
+  const built = findBuiltSource(url);
+  if (built !== undefined) {
+    return { format: "module", source: built, shortCircuit: true };
+  }
   // Without a source, Deno compiles the file itself. If `next` got another URL, it takes the file from there, and analyzes it first.
   const fileUrl = redirected.has(url) ? `${url}#` : url.replace(QUERY, "");
   if (fileUrl !== url) {
@@ -99,6 +103,19 @@ const load: LoadHookSync = (url, context, next) => {
   }
   return { format: undefined, shortCircuit: true };
 };
+
+/**
+ * A build may write TypeScript with a source map, as Nuxt's does. Deno would apply that map to the lines of its own compilation,
+ * whereas stripping the types keeps every position.
+ */
+function findBuiltSource(url: string): string | undefined {
+  try {
+    const source = /\.m?ts(?:\?|$)/.test(url) && !url.startsWith(KVORUM_SOURCES) ? readFileSync(new URL(url), "utf8") : "";
+    return /^\/\/# sourceMappingURL=/m.test(source) ? module.stripTypeScriptTypes(source) : undefined;
+  } catch {
+    return undefined; // Deno compiles the file, or reports why it cannot
+  }
+}
 
 /**
  * The `import` target of a library in a clone. Its CommonJS build may require() an ES module, and Deno deadlocks if that happens
