@@ -19,6 +19,7 @@ const ENTRY_POINTS = [
 const DESCRIPTIONS: Readonly<Record<string, string>> = {
   ERROR_CODES: "An object with an [`ErrorCodeInfo`](#errorcodeinfo) for every [error code](errors.md#error-codes).",
   FaultAction: faultActionText(),
+  FaultInput: "The `fault` of a step in the timeline of a [scenario file](scenario-file.md).",
   ScenarioInput: "An object with the fields of a [scenario file](scenario-file.md).",
   Scenario: "A validated `ScenarioInput`, with its defaults filled in, its durations in ms, and at least one phase.",
   TopologyInput: "An object with the fields of a [topology file](topology-file.md).",

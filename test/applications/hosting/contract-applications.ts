@@ -93,25 +93,12 @@ export const APPLICATIONS: readonly Application[] = [
   },
   {
     name: "A hash of `node:crypto`, or a file, under a timeout",
-    source: `import crypto from "node:crypto"; import fs from "node:fs/promises";
+    source: `import crypto, { scrypt } from "node:crypto"; import fs from "node:fs/promises";
       export async function observe(own) {
         const [write, start] = [own.set(["beside"], 1), performance.now()];
         const timer = setTimeout(() => {}, 30_000);
-        await new Promise((resolve) => crypto.scrypt("secret", "salt", 32, resolve));
+        await new Promise((resolve) => (process.versions.deno ? crypto.scrypt : scrypt)("secret", "salt", 32, resolve));
         await fs.readFile("all.mjs");
-        const elapsed = performance.now() - start;
-        clearTimeout(timer);
-        await write;
-        return elapsed === 0 ? "no time" : "real";
-      }`,
-  },
-  {
-    name: "The same, imported by name",
-    source: `import { scrypt } from "node:crypto";
-      export async function observe(own) {
-        const [write, start] = [own.set(["beside"], 1), performance.now()];
-        const timer = setTimeout(() => {}, 30_000);
-        await new Promise((resolve) => scrypt("secret", "salt", 32, { p: 4 }, resolve));
         const elapsed = performance.now() - start;
         clearTimeout(timer);
         await write;

@@ -19,7 +19,13 @@ async function run(files: Record<string, string>, ...words: string[]) {
   const { stdout, stderr, exitCode } = await project.run(command);
   const report: Report = JSON.parse(stdout || "{}");
   const problems = (report.checks ?? []).filter((it) => !it.ok || it.notJudged).map((it) => `${it.name}: ${it.detail}`);
-  return { report, problems, stderr, exitCode, summary: stdout.includes('"verdict"') ? project.read("out/summary.md") : "" };
+  return {
+    report,
+    problems,
+    stderr,
+    exitCode,
+    summary: stdout.includes('"verdict"') ? project.read("out/summary.md") : "",
+  };
 }
 
 test("a failed request fails its operation, unless the same request then succeeds", async () => {
@@ -99,9 +105,11 @@ test.for([
 });
 
 test("a process that ends without a verdict does not exit with 0", FULL, async () => {
-  const app = 'import process from "node:process"; process.emit("exit", 0); process.reallyExit(process.exitCode ?? 0);';
+  // A mock server's callbacks are not hosted.
+  const load = `import { createServer } from "node:net"; import process from "node:process";
+    await new Promise(() => createServer().listen(0, "127.0.0.1", () => process.exit(0)));`;
   for (const manifest of [{}, DENO]) {
-    const { stderr, exitCode } = await run({ ...manifest, "app.ts": app, "load.ts": script("") });
+    const { stderr, exitCode } = await run({ ...manifest, "load.ts": load });
     expect([exitCode, stderr]).toEqual([1, expect.stringContaining("before the run had a verdict")]);
   }
 });
@@ -142,5 +150,5 @@ test("the summary of several seeds has the exceptions of each", FULL, async () =
   const fail = "const id = Math.random(); if (number === 0) throw Object.assign(new Error(), { name: 'E' + id });";
   const load = script(`workloads: [work("write", async (kv, { number }) => { await kv.set(["a"], 1); ${fail} })]`);
   const { summary } = await run({ "app.ts": "", "load.ts": load }, "--seeds", "1..2");
-  expect(summary).toMatch(/- seed 1: write failed at load\.ts:\d+: E0.*\n- seed 2: write failed/);
+  expect(summary).toMatch(/seed 1: write failed at load\.ts:\d+: E0.*\n +seed 2: write failed/);
 });

@@ -6,9 +6,9 @@ const COMMENT = /^\s*\/\*[\s\S]*?\*\/|(?:^|\s)\/\/.*/gm;
 const SPECIFIER = /\b(?:from|import)\s*\(?\s*["']([^"'\n]+)["']/g;
 const DENO_SPECIFIER = /^(?!npm:kvorum\b)(?:jsr|npm|https?):/;
 /** Node has the KV API and cron. Most capitalized names are types. */
-const DENO_API = /(?<![\w."'`])Deno\.(?!openKv\b|cron\b)(?:[a-z]\w*|Command)\b(?!\?\.)/;
+const DENO_API = /(?<![\w."'`])Deno\.(?!openKv\b|cron\b)(?:[a-z]\w*|Command)\b/;
 /** A module that tests for Deno also runs without it. */
-const DENO_TEST = /typeof Deno\b|["']Deno["'] in |globalThis\.Deno\b|versions\.deno\b/;
+const DENO_TEST = /typeof Deno\b|["']Deno["'] in |globalThis\.Deno\b|versions\.deno\b|\bDeno\.\w+(?:\?\.| &&)/;
 
 export function needsDeno(script: string): boolean {
   const files = new Set([script]);

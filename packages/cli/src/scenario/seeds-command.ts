@@ -1,9 +1,10 @@
 // kvorum run SCENARIO… --on sim --seeds A..B: runs scenarios under many seeds, and reports the worst seed of each.
 
 import { statSync } from "node:fs";
+import { appendFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { join, relative, resolve } from "node:path";
-import { counted, formatSeconds, KvorumError } from "@kvorum/base";
+import { counted, escapeControls, formatSeconds, KvorumError } from "@kvorum/base";
 import { loadTopology } from "@kvorum/cluster";
 import { checkTitle } from "@kvorum/report/check-title";
 import type { Column } from "@kvorum/report/table";
@@ -14,6 +15,7 @@ import {
   paragraphText,
   type Report,
   type SeedSummary,
+  seedExceptionLines,
   summarizeSeeds,
   withVerdicts,
   worstVerdict,
@@ -161,7 +163,8 @@ class ScenarioResults {
       return;
     }
     const out = this.#directoryOf(summary.scenario);
-    const { html } = await writeReport(worst, out);
+    const { html, markdown } = await writeReport(worst, out);
+    await appendFile(markdown, failuresSection(summary));
     await writeOutputFile(join(out, "seeds.json"), `${JSON.stringify(summary, null, 2)}\n`);
     const [first] = answerOf(worst, { isComplete: false }).map((it) => `Seed ${worst.seed}: ${paragraphText(it)}`);
     const lead = [first ?? "", describeRoundTrips(worst.roundTrips ?? []), ...(worst.warnings ?? [])];
@@ -176,6 +179,17 @@ class ScenarioResults {
     }
     return files.length === 1 ? resolve(directory, out) : resolve(directory, out, scenario);
   }
+}
+
+/** The report is that of one seed, and the others may have failed in other ways. A code block keeps the user's text as it is. */
+function failuresSection(summary: SeedSummary): string {
+  const lines = [
+    ...summary.failed.flatMap(({ seed, checks }) =>
+      checks.map(({ name, detail }) => `seed ${seed}: ${checkTitle(name)}: ${detail}`),
+    ),
+    ...seedExceptionLines(summary),
+  ].map((line) => `    ${escapeControls(line).replaceAll("\n", " ")}\n`);
+  return lines.length === 0 ? "" : `\n**Failures under all seeds**\n\n${lines.join("")}`;
 }
 
 const COLUMNS: readonly Column[] = [
@@ -240,6 +254,7 @@ function verdictOn(context: CliContext, { summary, html }: SeedsFound): string {
     ([name, same]) =>
       `  ${warning("?")} ${counted(same.length, "seed")}, such as ${same[0]?.seed}: ${checkTitle(name)}: ${same[0]?.detail}\n`,
   );
+  const exceptions = seedExceptionLines(summary).map((line) => `  ${warning("!")} ${line}\n`);
   const verdict = {
     passed: good(`all checks pass under ${summary.runs} seeds`),
     inconclusive: warning(`inconclusive under ${summary.inconclusive.length} of ${summary.runs} seeds`),
@@ -250,5 +265,5 @@ function verdictOn(context: CliContext, { summary, html }: SeedsFound): string {
     ({ region, figure, seeds }) =>
       `  ${bad("∞")} ${`${region} ${figure}`.trim()} failed, did not end or has no upper bound under ${counted(seeds.length, "seed")}, such as ${seeds[0]}\n`,
   );
-  return `${summary.scenario}: ${verdict}; ${worst}\n${failures.join("")}${inconclusive.join("")}${unbounded.join("")}`;
+  return `${summary.scenario}: ${verdict}; ${worst}\n${failures.join("")}${inconclusive.join("")}${exceptions.join("")}${unbounded.join("")}`;
 }

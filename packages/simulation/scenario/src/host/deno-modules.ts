@@ -110,7 +110,8 @@ const load: LoadHookSync = (url, context, next) => {
  */
 function findBuiltSource(url: string): string | undefined {
   try {
-    const source = /\.m?ts(?:\?|$)/.test(url) && !url.startsWith(KVORUM_SOURCES) ? readFileSync(new URL(url), "utf8") : "";
+    const source =
+      /\.m?ts(?:\?|$)/.test(url) && !url.startsWith(KVORUM_SOURCES) ? readFileSync(new URL(url), "utf8") : "";
     return /^\/\/# sourceMappingURL=/m.test(source) ? module.stripTypeScriptTypes(source) : undefined;
   } catch {
     return undefined; // Deno compiles the file, or reports why it cannot

@@ -101,7 +101,7 @@ export function registerModuleHooks(): void {
 
 /** Decided before any module is evaluated. Node alone starts faster, so it runs a script that needs no more than stripped types. */
 function needsCompiler(file: string): boolean {
-  const source = readFileSync(file, "utf8");
+  const source = readFileSync(file, "utf8").replaceAll(KVORUM_SOURCES, "kvorum/");
   return NEEDS_COMPILER.test(source) || (TYPESCRIPT.test(file) && NOT_ERASABLE.test(source));
 }
 

@@ -20,8 +20,12 @@ export function patchProcess(report: (thrown: unknown) => boolean): void {
   const deno: object | undefined = "deno" in process.versions ? Reflect.get(globalThis, "Deno") : undefined;
   patchServers(deno);
   catchUncaught(deno, report);
-  for (const target of [process, deno]) {
-    inScript(target, "exit", ({ task, copy }, { values: [code = 0] }) => {
+  for (const [target, name] of [
+    [process, "exit"],
+    [process, "reallyExit"],
+    [deno, "exit"],
+  ] as const) {
+    inScript(target, name, ({ task, copy }, { values: [code = 0] }) => {
       const error = new Error(`the ${copy === undefined ? "script" : "application"} exited with code ${code}`);
       // A framework may catch it.
       task.fail(error);
