@@ -82,12 +82,12 @@ export function functionChecks(records: readonly FunctionRecord[], recorder: Run
   });
 }
 
-/** A check appears only to fail. Any copy may get a message, so the regions count together. */
+/** A check appears only to fail. Any copy may get a message, so the regions count together. An assertion has its own check. */
 export function jobChecks(records: readonly FunctionRecord[]): readonly Check[] {
   return [...Map.groupBy(records, ({ name }) => name)].flatMap(([name, own]) => {
     const [first] = own.flatMap(({ exceptions }) => exceptions);
     const ended = own.flatMap(({ operations }) => operations).filter(({ outcome }) => outcome !== "running");
-    return first === undefined || !isBroken(ended)
+    return first === undefined || first.isAssertion || !isBroken(ended)
       ? []
       : { name: `job ${name}: it succeeds`, ok: false, detail: `every operation failed: ${exceptionText(first)}` };
   });

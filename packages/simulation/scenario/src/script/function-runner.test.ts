@@ -18,24 +18,26 @@ async function runOperation(work: (task: Task) => unknown) {
       failed: () => counts.failed++,
     },
     host: {
-      run: async (task: Task) => {
+      run: (task: Task, hosted: () => unknown) => {
         tasks.push(task);
-        return await work(task);
+        return hosted();
       },
     },
     calls: { ended: () => {} },
-    open: async () => ({ route: {} }),
+    open: async () => ({ kv: () => {}, route: {} }),
     copies: new Map(),
     primaryRegion: () => "us",
+    onUncaught: () => {},
   } as never);
   const client = await runner.openClient({ name: "work", region: "asia" } as never);
-  await client.run(0, async () => {});
+  await client.run(0, async () => work(mustExist(tasks[0], "the task")));
   return { counts, task: mustExist(tasks[0], "the task"), operation: runner.records[0]?.operations[0] };
 }
 
 test.for<[string, number, (task: Task) => unknown]>([
   ["returns status 499", 0, () => new Response(null, { status: 499 })],
   ["returns status 500", 1, () => new Response(null, { status: 500 })],
+  ["returns status 500 from inject", 1, () => ({ statusCode: 500, headers: {} })],
   ["returns its own object with a status", 0, () => ({ status: 500 })],
   ["returns after a real wait", 1, (task) => task.discard?.({ text: "a socket", place: null } as never)],
 ])("FunctionRunner: an operation that %s is %i failures", async ([, failed, work]) => {
