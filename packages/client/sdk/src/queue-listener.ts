@@ -108,11 +108,11 @@ export class QueueListener {
     this.#session.lifecycle.handlerEnded();
   }
 
-  async #isHandled({ payload, ...id }: Delivery): Promise<boolean> {
+  async #isHandled({ payload }: Delivery): Promise<boolean> {
     const { observer } = this.#session;
     const handle = (): unknown => this.#handler(decodeValue({ encoding: "v8", data: payload }, v8Serializer));
     try {
-      await (observer?.message === undefined ? handle() : observer.message(this.#call, handle, id));
+      await (observer?.message === undefined ? handle() : observer.message(this.#call, handle));
       return true;
     } catch (error) {
       if (!observer?.isExpectedFailure?.(error)) {

@@ -136,9 +136,9 @@ export class RoutedBackend implements KvBackend {
       observer: {
         needsFrames: true,
         roundTrip: (operation, _, next) => next(operation),
-        message: (call, handle, delivery) => {
+        message: (call, handle) => {
           const { observer } = current();
-          return observer?.message === undefined ? handle() : observer.message(call, handle, delivery);
+          return observer?.message === undefined ? handle() : observer.message(call, handle);
         },
       },
     };

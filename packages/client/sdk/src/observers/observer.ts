@@ -1,5 +1,5 @@
 // The one interface through which tracing, the audit and the request profile see a client's round trips.
-import type { DeliveryId, Operation, Outcome } from "@kvorum/kv";
+import type { Operation, Outcome } from "@kvorum/kv";
 import type { SubmitReport } from "../submitter.ts";
 import type { CallSite } from "./call-site.ts";
 
@@ -35,7 +35,7 @@ export interface KvObserver {
   /** Wraps one round trip, retries included. Calls `send` once, and may annotate the operation. */
   roundTrip(operation: Operation, call: KvCall, send: SendOperation): Promise<Outcome>;
   /** Wraps the handling of one queue message. Calls `handle` once and passes on its result. */
-  message?(call: KvCall, handle: () => unknown, delivery: DeliveryId): unknown;
+  message?(call: KvCall, handle: () => unknown): unknown;
   /** Whether a queue handler threw this on purpose, so that it is not printed. */
   isExpectedFailure?(error: unknown): boolean;
 }

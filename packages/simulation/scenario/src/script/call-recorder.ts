@@ -1,10 +1,10 @@
 // Records every call of a script's clients, whether its play or a function workload made it. The acknowledgement of a commit always
 // goes to the durability check. The latency or the failure goes to the calling task, which decides how it counts.
 
-import type { ClientId, Region } from "@kvorum/base";
+import { type ClientId, mustExist, type Region } from "@kvorum/base";
 import type { ClusterClock } from "@kvorum/cluster";
 import { versionstampToHex } from "@kvorum/keyspace";
-import type { Operation, Outcome } from "@kvorum/kv";
+import type { DeliveryId, Operation, Outcome } from "@kvorum/kv";
 import type { KvCall, KvObserver } from "@kvorum/sdk";
 import { scriptContext } from "../host/context.ts";
 import type { ScriptHost } from "../host/script-host.ts";
@@ -54,6 +54,8 @@ export class CallRecorder implements CallSink {
   /** Wraps the observer of a client. The long polls of watches and queue listeners are not recorded as calls. */
   recording(client: ScriptClient, observer: KvObserver): KvObserver {
     const { host, jobs } = this.#options;
+    // A listener starts its handlers in the order of the deliveries that it took, which tells a retry from a new message.
+    const taken = new WeakMap<KvCall, DeliveryId[]>();
     return {
       ...observer,
       needsFrames: client.needsPlaces,
@@ -62,10 +64,17 @@ export class CallRecorder implements CallSink {
           return this.#record(client, { operation, call }, () => observer.roundTrip(operation, call, send));
         }
         scriptContext.getStore()?.task.calls.polled?.();
-        return host.serve(() => observer.roundTrip(operation, call, send));
+        return host.serve(async () => {
+          const outcome = await observer.roundTrip(operation, call, send);
+          if (operation.kind === "queue" && operation.step.kind === "take" && outcome.kind === "queue") {
+            taken.set(call, [...outcome.deliveries]);
+          }
+          return outcome;
+        });
       },
       // A handler does not work for the task that started its listener.
-      message: (_, handle, { versionstamp, position }) => {
+      message: (call, handle) => {
+        const { versionstamp, position } = mustExist(taken.get(call)?.shift(), "the delivery of a message");
         const id = `${versionstampToHex(versionstamp)} ${position}`;
         return jobs.run({ name: QUEUE_HANDLER, region: client.region, id, owner: client.owner }, handle);
       },

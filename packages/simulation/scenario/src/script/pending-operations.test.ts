@@ -49,12 +49,12 @@ test("PendingOperations: a queue handler is active until the first check after i
   const pending = new PendingOperations();
   const observer = pending.recording({ needsFrames: false, roundTrip: (operation, _, send) => send(operation) });
   const handler = Promise.withResolvers<void>();
-  const handled = observer.message?.({} as never, () => handler.promise, {} as never);
+  const handled = observer.message?.({} as never, () => handler.promise);
   expect([pending.takeHandlerActivity(), pending.takeHandlerActivity()]).toEqual([true, true]);
   handler.resolve();
   await handled;
   expect([pending.takeHandlerActivity(), pending.takeHandlerActivity()]).toEqual([true, false]);
   await pending.close();
-  void observer.message?.({} as never, () => handler.promise, {} as never);
+  void observer.message?.({} as never, () => handler.promise);
   expect(pending.takeHandlerActivity()).toBe(false);
 });

@@ -46,13 +46,13 @@ export class PendingOperations {
         return outcome;
       },
       // A queue message that arrives after the end must not count as work that the script forgot to await.
-      message: async (call, handle, delivery) => {
+      message: async (call, handle) => {
         if (this.#isClosed) {
           return new Promise(() => {});
         }
         this.#handlersRunning += 1;
         try {
-          return await (observer.message === undefined ? handle() : observer.message(call, handle, delivery));
+          return await (observer.message === undefined ? handle() : observer.message(call, handle));
         } finally {
           this.#handlersRunning -= 1;
           this.#hasHandled = true;
