@@ -36,7 +36,7 @@ export function tryDescriptorLock(directory: string): DescriptorLock | null {
     return { isExclusive: false, release: () => undefined };
   }
   if ("deno" in process.versions) {
-    return tryInDeno(Reflect.get(globalThis, "Deno"), directory);
+    return tryInDeno(Reflect.get(globalThis as object, "Deno"), directory);
   }
   if (process.platform === "darwin") {
     try {
