@@ -27,7 +27,10 @@ export interface KvProvenance {
   readonly datacenter: DatacenterId;
   /** 20 lower-case hex digits: the last commit that the replica had applied when it read. */
   readonly versionstamp: string;
-  /** Age of the state in ms: 0 for a strong read, null if unknown because the replica has not heard from its source. */
+  /**
+   * The state is at most this old, in ms: it has every write that was acknowledged that long before the read. 0 for a strong read;
+   * null if unknown, because the replica has just started or has not heard from the leader.
+   */
   readonly ageMs: number | null;
   readonly strong: boolean;
 }
