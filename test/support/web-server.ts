@@ -23,7 +23,11 @@ export class WebServer implements AsyncDisposable {
     const server = new WebServer(child, `http://127.0.0.1:${port}`);
     const read = async () => {
       const response = await fetch(`${server.url}/orders?id=none`).catch(() => null);
-      return child.exitCode === null ? (response ?? Promise.reject(new Error(server.log))) : null;
+      // Nuxt serves a page of its own while it starts.
+      if (child.exitCode === null && !response?.headers.get("content-type")?.includes("json")) {
+        throw new Error(`not ready: ${response?.status}\n${server.log}`);
+      }
+      return response;
     };
     try {
       const response = await vi.waitFor(read, UNTIL_READY);
@@ -53,7 +57,9 @@ export class WebServer implements AsyncDisposable {
 
   /** @throws Error unless the response is a 200 */
   async placeOrder(): Promise<{ readonly id: string; readonly cookie: string }> {
-    const response = await fetch(`${this.url}/orders`, { method: "POST" });
+    // SvelteKit takes a POST without a type for a cross-site form.
+    const headers = { "content-type": "application/json" };
+    const response = await fetch(`${this.url}/orders`, { method: "POST", headers, body: "{}" });
     const text = await response.text();
     expect(response.status, text).toBe(200);
     return { id: JSON.parse(text).id, cookie: response.headers.getSetCookie()[0]?.split(";")[0] ?? "" };

@@ -147,6 +147,9 @@ for (const framework of WEB_PROJECTS) {
     for (const target of framework.isClientAlone ? [] : targetsOf("development")) {
       await develop(project, framework, target);
     }
-    await Promise.all(targetsOf("production").map((target) => deploy({ project, built }, framework, target)));
+    const deployments = targetsOf("production").map((target) => deploy({ project, built }, framework, target));
+    // If one fails, the other must still stop its server.
+    await Promise.allSettled(deployments);
+    await Promise.all(deployments);
   });
 }
