@@ -20,9 +20,8 @@ const context: CliContext = {
 /** Commands that do something, with their full names; the two that make completion scripts are not ours. */
 function leavesOf(command: Command, path: readonly string[] = []): readonly (readonly [string, Command])[] {
   const children = command.commands.filter((child) => !["completion", "complete", "help"].includes(child.name()));
-  return children.length === 0
-    ? [[path.join(" "), command]]
-    : children.flatMap((child) => leavesOf(child, [...path, child.name()]));
+  const own = children.length === 0 || command.name() === "compose" ? [[path.join(" "), command] as const] : [];
+  return [...own, ...children.flatMap((child) => leavesOf(child, [...path, child.name()]))];
 }
 
 const commands = leavesOf(createProgram(context));
@@ -31,6 +30,8 @@ test("program: has the specified commands", () => {
   const expected = [
     "demo",
     "compose",
+    "compose up",
+    "compose down",
     "dev",
     "up",
     "down",
