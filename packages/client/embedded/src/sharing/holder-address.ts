@@ -101,7 +101,7 @@ export function readNetworkNamespace(): string {
 
 /** Deno would ask for the permission in the terminal, also in a program that never shares its store. */
 export function mayUseSockets(): boolean {
-  const permissions = "deno" in process.versions ? Reflect.get(globalThis, "Deno").permissions : undefined;
+  const permissions = "deno" in process.versions ? Reflect.get(globalThis as object, "Deno").permissions : undefined;
   return ["net", "read", "write"].every((name) => (permissions?.querySync({ name }).state ?? "granted") === "granted");
 }
 
