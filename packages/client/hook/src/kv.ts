@@ -26,10 +26,10 @@ import { KvListIterator } from "./kv-list-iterator.ts";
 
 /** What a handle needs of the SDK's Kv. */
 export interface KvBackend
-  extends Pick<SdkKv, "atomic" | "get" | "getMany" | "set" | "delete" | "list" | "enqueue" | "listenQueue"> {
-  /** The SDK's Kv has this. Its closeGracefully() would also wait for queue handlers, which Deno's close() does not. */
-  closeAfterCalls?(): void;
-  closeGracefully(): void;
+  extends Pick<
+    SdkKv,
+    "atomic" | "get" | "getMany" | "set" | "delete" | "list" | "enqueue" | "listenQueue" | "closeAfterCalls"
+  > {
   watch(
     keys: readonly KvKey[],
     options: { readonly raw: boolean | undefined },
@@ -120,7 +120,7 @@ export class Kv {
   [Symbol.dispose](): void {
     this.#isClosed = true;
     // In Deno, a write that was not awaited before close() is still applied.
-    (this.#backend.closeAfterCalls ?? this.#backend.closeGracefully).call(this.#backend);
+    this.#backend.closeAfterCalls();
   }
 }
 

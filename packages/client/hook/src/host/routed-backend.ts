@@ -81,12 +81,12 @@ export class RoutedBackend implements KvBackend {
     return new ReadableStream({ pull, cancel }, { highWaterMark: 0 });
   }
 
-  closeGracefully(): void {
+  closeAfterCalls(): void {
     this.#isClosed = true;
     this.#closed.resolve();
     for (const [route, kv] of this.#targets) {
       closersOf(route).delete(kv);
-      kv.closeGracefully();
+      kv.closeAfterCalls();
     }
   }
 
@@ -125,13 +125,16 @@ export class RoutedBackend implements KvBackend {
         get connectedDatacenter() {
           return current().submitter.connectedDatacenter;
         },
-        // Only the long polls of watches and listeners have a signal.
-        submit: (operation, signal, call) => (signal === undefined ? send : poll)(operation, signal, call),
+        submit: (operation, signal, call) => {
+          // An acknowledgement has no signal, and belongs to the route that delivered its message.
+          const isPoll = operation.kind === "watch" || (operation.kind === "queue" && signal !== undefined);
+          return (isPoll ? poll : send)(operation, signal, call);
+        },
         // The clock of a route may stop when the route ends.
         pause: (durationMs, signal) =>
           Promise.race([this.#nextChange(), find()?.pause?.(durationMs, signal) ?? this.#nextChange()]),
         wallNowMs: () => find()?.wallNowMs?.() ?? realTime.wallNowMs(),
-        close: () => this.closeGracefully(),
+        close: () => this.closeAfterCalls(),
       },
       observer: {
         needsFrames: true,
@@ -171,7 +174,7 @@ export class RoutedBackend implements KvBackend {
     this.#targets.set(route, kv);
     closersOf(route).set(kv, () => {
       this.#targets.delete(route);
-      kv.closeGracefully();
+      kv.closeAfterCalls();
     });
     return kv;
   }

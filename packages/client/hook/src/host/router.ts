@@ -33,26 +33,13 @@ export class HandleRouter {
   }
 
   setDefault(route: Route): void {
-    this.#default = abandoningHandlers(route);
+    this.#default = route;
     this.#changed.resolve();
     this.#changed = Promise.withResolvers();
   }
 
   /** Calls made by `work`, also asynchronously, take `route`. */
   run<T>(route: Route, work: () => T): T {
-    return this.#scoped.run(abandoningHandlers(route), work);
+    return this.#scoped.run(route, work);
   }
-}
-
-const ABANDONING = new WeakMap<Route, Route>();
-
-/** Closing the route's handles must not wait for queue handlers: once a route has ended, its handlers may never finish. */
-function abandoningHandlers(route: Route): Route {
-  const open = (database: string): Kv => {
-    const kv = route.open(database);
-    return Object.assign(kv, { closeGracefully: async () => kv.closeAfterCalls() });
-  };
-  const adapted = ABANDONING.get(route) ?? { ...route, open };
-  ABANDONING.set(route, adapted);
-  return adapted;
 }
