@@ -158,16 +158,26 @@ test("compose up: an edited file is started as it is, and never replaced", {
   timeout: TIMEOUT_MS,
 }, async () => {
   const project = new Project();
+  const topology = "{ name: one, primaryRegion: eastus, regions: [{ region: eastus, datacenters: [a] }] }";
+  writeFileSync(join(project.directory, "one.yaml"), topology);
   await project.mustRun(
-    `kvorum compose --topology eastus --port-offset ${PORT_OFFSET} > ${FILE}; echo '# mine' >> ${FILE}`,
+    `kvorum compose --topology one.yaml --port-offset ${PORT_OFFSET} > ${FILE}; echo '# mine' >> ${FILE}`,
   );
   const edited = readFileSync(join(project.directory, FILE), "utf8");
   expect(await project.run("kvorum compose up --topology westus2")).toEqual({
     exitCode: 2,
     output: expect.stringContaining(`mv ${FILE} `),
   });
-  expect(await project.mustRun("kvorum compose up")).toContain(`http://127.0.0.1:${7409 + PORT_OFFSET}/#`);
+  expect(await project.mustRun("kvorum compose up --topology one.yaml")).toContain(
+    `http://127.0.0.1:${7409 + PORT_OFFSET}/#`,
+  );
   expect(readFileSync(join(project.directory, FILE), "utf8")).toBe(edited);
+  await project.mustRun(`sed -i /mine/d ${FILE}; cp ${FILE} before.txt; kvorum compose up; cmp ${FILE} before.txt`);
+  expect((await project.run("kvorum compose down; kvorum status")).output).toContain(
+    "Compose cluster: npx kvorum compose up",
+  );
+  const below = await project.run("mkdir other; cd other; echo {} > package.json; kvorum compose down --volumes");
+  expect(below).toEqual({ exitCode: 0, output: expect.not.stringContaining("deleted") });
 });
 
 test("compose up: the console's faults and the host's are the same faults", {

@@ -1,6 +1,7 @@
 // kvorum compose up: writes the Compose file, starts it and prints where the cluster is. Every refusal precedes the first change.
 import { join, relative } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
 import { KvorumError, shellWord } from "@kvorum/base";
 import {
   COMPOSE_FILE_NAME,
@@ -20,6 +21,7 @@ import {
   requireOwnProject,
   startContainers,
   TOPOLOGY_DEFAULT,
+  topologyOptionOf,
 } from "@kvorum/cluster";
 import { READABLE_MODE, writeFileAtomic } from "@kvorum/runtime/files";
 import type { Topology } from "@kvorum/wan";
@@ -52,7 +54,7 @@ export async function composeUp(
     void (text && context.stderr.write(`${context.errorPaint.warning(text)}\n`));
   requireEngine(context.directory);
   const directory = readComposeDirectory(context.directory);
-  const file = findOwnFile(directory.path);
+  const file = findOwnFile(directory.path, context.directory);
   const wanted = wantedBy(context, options, file);
   const { topology, portOffset } = wanted;
   const isEmptyAccepted = options.empty ?? false;
@@ -81,9 +83,12 @@ export async function composeUp(
     await requireFreePorts(start, portOffset, (free) => upCommandOf({ ...options, portOffset: free }, isEmptyAccepted));
     await writeFileAtomic(join(directory.path, fileName), text, READABLE_MODE);
   } else {
-    note(
-      `${fileName} was edited or is of an earlier release, so it is started as it is; to renew it, delete it and give --topology`,
-    );
+    const renew = upCommandOf({
+      topology: topologyOptionOf(topology) ?? "ITS_TOPOLOGY_FILE",
+      ...(portOffset > 0 && { portOffset }),
+    });
+    note(`${kept.path} was edited or is of an earlier release, so it is started as it is`);
+    note(`  to print it again, with the same data: ${moveAwayCommandOf(kept)} && ${renew}`);
   }
   note(same === undefined ? uncertainVolumesText(directory) : null);
   await startContainers(start, signal);
@@ -122,10 +127,10 @@ export function upCommandOf({ topology, portOffset }: ComposeUpOptions, isEmpty 
 
 /** A file that may have the user's changes is never replaced. */
 function mustFit(file: PrintedFile, { topology, portOffset }: Wanted): PrintedFile {
-  if (JSON.stringify(file.topology) !== JSON.stringify(topology) || file.portOffset !== portOffset) {
+  if (!isDeepStrictEqual(file.topology, topology) || file.portOffset !== portOffset) {
     throw new KvorumError(
       "invalid_argument",
-      `cannot replace ${file.name}, which has another topology or other ports: it was edited, or is of an earlier release`,
+      `cannot replace ${file.path}, which has another topology or other ports: it was edited, or is of an earlier release`,
       {
         remedy: `move it away, and run this command again: ${moveAwayCommandOf(file)}`,
       },

@@ -78,8 +78,8 @@ export function uncertainVolumesText({ uncertainVolumes }: ComposeDirectory): st
 }
 
 /** For a file that `kvorum compose up` must not replace. */
-export function moveAwayCommandOf({ name }: PrintedFile): string {
-  return `mv ${shellWord(name)} ${shellWord(`${name}.old`)}`;
+export function moveAwayCommandOf({ path }: PrintedFile): string {
+  return `mv ${shellWord(path)} ${shellWord(`${path}.old`)}`;
 }
 
 export function regionsOf({ regions }: Topology): string {

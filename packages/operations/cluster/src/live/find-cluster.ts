@@ -1,11 +1,13 @@
 // Finds a command's target cluster: the one named with --cluster, else the newest running one that was started in this
 // directory or a parent.
 
-import { resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { findStats } from "@kvorum/runtime/files";
 import type { ClusterRecord } from "./cluster-record.ts";
 import { COMPOSE_CLUSTER, readComposeCluster } from "./containers/compose-cluster.ts";
+import { COMPOSE_FILE_NAME } from "./containers/compose-file.ts";
 import { hasComposeCluster } from "./containers/started-project.ts";
 import { readHostCluster } from "./hosts/host-cluster.ts";
 import { isClusterAlive, isStopping } from "./processes/cluster-processes.ts";
@@ -37,10 +39,12 @@ export function mustFindCluster(startDirectory: string, named: string | undefine
     );
   }
   if (newest === undefined) {
+    const hasFile = existsSync(join(startDirectory, COMPOSE_FILE_NAME));
+    const start = hasFile ? "to start its Compose cluster: npx kvorum compose up" : "to start one: kvorum up --detach";
     throw new KvorumError(
       "cluster_not_found",
       `no running cluster was started in ${startDirectory} or in a parent directory`,
-      { remedy: "to start one: kvorum up --detach\nto use another one: --cluster DIR" },
+      { remedy: `${start}\nto use another one: --cluster DIR` },
     );
   }
   return newest;

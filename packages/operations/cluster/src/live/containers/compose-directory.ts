@@ -6,16 +6,11 @@ import { KVORUM_DIRECTORY } from "@kvorum/runtime/files";
 import { datacentersOf, findNamedTopology, PRESET_NAMES, type Topology } from "@kvorum/wan";
 import { ENGINE_LOOKUP_TIMEOUT_MS, ORDERED_REGIONS_MAX } from "../../limits.ts";
 import { TOPOLOGY_DEFAULT } from "../../topology/load-topology.ts";
+import { isProject } from "../processes/project-address.ts";
+import { directoriesUpwards } from "../processes/started-clusters.ts";
 import { realPathOf } from "./compose-addresses.ts";
 import { COMPOSE_FILE_NAME, digestOf, type Members } from "./compose-file.ts";
-import {
-  checkoutDirectoriesOf,
-  findUsualModel,
-  listPrintedFiles,
-  projectNamesOf,
-  readPrintedFile,
-  topologyOf,
-} from "./compose-model.ts";
+import { findUsualModel, listPrintedFiles, projectNamesOf, readPrintedFile, topologyOf } from "./compose-model.ts";
 import { askProgram } from "./docker.ts";
 import { type Container, listContainers } from "./engine-containers.ts";
 
@@ -50,15 +45,16 @@ interface VolumeGroup {
   readonly volumes: readonly string[];
 }
 
-/** The nearest directory with kvorum's containers or a printed file; else the given one. Without an engine it has nothing. */
+/** The nearest directory of this project with kvorum's containers or a printed file; else the given one. Without an engine it has nothing. */
 export function readComposeDirectory(startDirectory: string): ComposeDirectory {
   const all = listContainers(startDirectory, ENGINE_LOOKUP_TIMEOUT_MS);
   const isIn = (directory: string, container: Container): boolean =>
     container.isKvorum && realPathOf(container.directory) === realPathOf(directory);
-  const path =
-    checkoutDirectoriesOf(startDirectory).find(
-      (directory) => all.some((it) => isIn(directory, it)) || listPrintedFiles(directory).length > 0,
-    ) ?? startDirectory;
+  const isUsed = (directory: string): boolean =>
+    all.some((it) => isIn(directory, it)) || listPrintedFiles(directory).length > 0;
+  // Outside a project, a parent's cluster is not known to be meant.
+  const upwards = directoriesUpwards(startDirectory);
+  const path = upwards.slice(0, upwards.findIndex(isProject) + 1).find(isUsed) ?? startDirectory;
   const [fileName = COMPOSE_FILE_NAME] = listPrintedFiles(path);
   const declared = [...findDeclaredProject(path), ...projectNamesOf(path, fileName)];
   // A directory that is gone was renamed.

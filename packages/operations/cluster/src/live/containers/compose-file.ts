@@ -5,7 +5,7 @@ import { datacentersOf, findNamedTopology, regionOf, type Topology } from "@kvor
 import { TOPOLOGY_DEFAULT } from "../../topology/load-topology.ts";
 
 export interface ComposeFileOptions {
-  /** The value of --topology. The contents of a file are embedded, so that the containers need no mount. */
+  /** The value of --topology, or the JSON that an earlier file embeds. The contents of a file are embedded, so that the containers need no mount. */
   readonly named: string;
   /** kvorum's directory, as seen from the Compose file. */
   readonly buildContext: string;
@@ -63,7 +63,7 @@ export function composeFileOf(topology: Topology, { named, buildContext, portOff
   // The repository's own file keeps the names of earlier releases, and a .env file selects the profile of its datacenters.
   const isOwn = buildContext === "." && named === TOPOLOGY_DEFAULT && portOffset === 0;
   const volumeSuffix = isOwn ? "" : `-${digestOf(topology)}`;
-  const reference = findNamedTopology(named) === undefined ? JSON.stringify(topology) : named;
+  const reference = named.startsWith("{") || findNamedTopology(named) !== undefined ? named : JSON.stringify(topology);
   const keys = (names: readonly string[]): string => names.map((name) => `  ${name}:\n`).join("");
   const settings = { wan, isOwn, volumeSuffix, portOffset };
   const published = [...portOffsetsOf(topology, portOffset)]

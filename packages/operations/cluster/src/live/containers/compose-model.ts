@@ -122,16 +122,11 @@ export function findComposeVariable(
   );
 }
 
-/** Where Compose may have been called for this directory's cluster, nearest first. */
+/** Where Compose may have been called for this directory's cluster, nearest first. A checkout inside another one does not get that one's. */
 export function projectDirectoriesOf(startDirectory: string): readonly string[] {
-  return checkoutDirectoriesOf(startDirectory).filter((directory) => listYamlFiles(directory).length > 0);
-}
-
-/** This directory and its parents, up to the nearest printed file. A checkout inside another one does not get that one's. */
-export function checkoutDirectoriesOf(startDirectory: string): readonly string[] {
   const upwards = directoriesUpwards(startDirectory);
   const last = upwards.findIndex((it) => existsSync(join(it, ".git")) || listPrintedFiles(it).length > 0);
-  return last === -1 ? upwards : upwards.slice(0, last + 1);
+  return upwards.filter((directory, i) => (last === -1 || i <= last) && listYamlFiles(directory).length > 0);
 }
 
 /** The names of the files that `kvorum compose` printed. */

@@ -1,6 +1,6 @@
 // The printed file that `kvorum compose up` finds in a directory, and whether it may replace it.
 import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { KVORUM_DIRECTORY, readTextFile } from "@kvorum/runtime/files";
 import type { Topology } from "@kvorum/wan";
@@ -10,7 +10,9 @@ import { listPrintedFiles, readPrintedFile, topologyOf } from "./compose-model.t
 
 export interface PrintedFile {
   readonly name: string;
-  /** As for ComposeFileOptions, or the topology as JSON. */
+  /** As the user's shell finds it. */
+  readonly path: string;
+  /** As for ComposeFileOptions. */
   readonly named: string;
   readonly topology: Topology;
   readonly portOffset: number;
@@ -22,7 +24,7 @@ export interface PrintedFile {
  * The repository's own file does not count, since it must not be replaced.
  * @throws KvorumError invalid_argument — there are several, or another file has the usual name
  */
-export function findOwnFile(directory: string): PrintedFile | undefined {
+export function findOwnFile(directory: string, startDirectory: string): PrintedFile | undefined {
   const isRepository = realPathOf(directory) === KVORUM_DIRECTORY;
   const names = listPrintedFiles(directory).filter((name) => !isRepository || name !== "docker-compose.yml");
   const [name, second] = names.includes(COMPOSE_FILE_NAME) ? [COMPOSE_FILE_NAME] : names;
@@ -48,6 +50,7 @@ export function findOwnFile(directory: string): PrintedFile | undefined {
   const grpc = ports.get(datacenter)?.find(({ target }) => target === CONTAINER_PORTS.grpcPort);
   return {
     name,
+    path: relative(startDirectory, path),
     named: environment.KVORUM_TOPOLOGY ?? "",
     topology,
     portOffset: grpc?.published ? grpc.published - grpc.target - offset : 0,

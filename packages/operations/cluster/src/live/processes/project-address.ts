@@ -20,6 +20,10 @@ const ports = z.array(z.int().min(1).max(65_535)).min(1);
 const addressSchema = z.object({ accessToken: z.string().regex(/^[\x21-\x7e]+$/), grpcPorts: ports, httpPorts: ports });
 type SavedAddress = z.infer<typeof addressSchema>;
 
+export function isProject(directory: string): boolean {
+  return PROJECT_MARKERS.some((name) => existsSync(join(directory, name)));
+}
+
 export class ProjectAddress implements Disposable {
   readonly file: string;
   readonly accessToken: string;
@@ -28,7 +32,6 @@ export class ProjectAddress implements Disposable {
 
   /** @throws KvorumError invalid_config — the file is damaged */
   constructor(startDirectory: string) {
-    const isProject = (directory: string): boolean => PROJECT_MARKERS.some((name) => existsSync(join(directory, name)));
     this.file = join(directoriesUpwards(startDirectory).find(isProject) ?? startDirectory, ".kvorum", "address.json");
     this.#saved = readAddress(this.file);
     this.accessToken = this.#saved?.accessToken ?? randomBytes(ACCESS_TOKEN_BYTES).toString("base64url");
