@@ -426,7 +426,8 @@ export class DatacenterRouter {
     }
     for (const datacenter of this.#datacenters) {
       // A datacenter was measured when it was added, so its first period is skipped.
-      if (this.#schedule.takeIfDue(datacenter, REMEASURE_MS) || datacenter.health.reach.status === "down") {
+      const isDue = this.#schedule.takeIfDue(datacenter, REMEASURE_MS);
+      if (isDue || datacenter.health.reach.status === "down" || this.#table.doubtful.includes(datacenter)) {
         void this.#measure(datacenter);
       }
     }

@@ -25,6 +25,8 @@ export class RoutingTable {
   readonly ranked: readonly RemoteDatacenter[];
   /** Undefined if it is unknown or unreachable. */
   readonly leader: RemoteDatacenter | undefined;
+  /** The nearest and those of the client's region, if the nearest is elsewhere. That is more often a wrong measurement than true. */
+  readonly doubtful: readonly RemoteDatacenter[];
   /** The leader, its region, then the others: a path through another region is longer (Hong Kong to Virginia 202 ms, via Singapore 257). */
   readonly #outward: readonly RemoteDatacenter[];
   readonly #isLeaderDown: boolean;
@@ -41,6 +43,8 @@ export class RoutingTable {
     const rank = (candidates: typeof reachable): readonly RemoteDatacenter[] =>
       rankDatacenters(candidates, client).map(({ remote }) => remote);
     this.ranked = rank(reachable);
+    const own = this.ranked.filter(({ region }) => region === client.region);
+    this.doubtful = own.length === 0 || own[0] === this.ranked[0] ? [] : [...this.ranked.slice(0, 1), ...own];
     this.leader = this.ranked.find(({ datacenter }) => datacenter === leader);
     this.#isLeaderDown = datacenters.some(
       ({ datacenter, health }) => datacenter === leader && health.reach.status === "down",

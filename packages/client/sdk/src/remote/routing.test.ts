@@ -31,6 +31,18 @@ test("open: the nearest datacenter is chosen from any seed", async () => {
   kv.close();
 });
 
+test("open: a client that measured before the links had their latency returns to its region within seconds", async () => {
+  const cluster = createThreeRegions();
+  const [near, far] = [cluster.at("asia-southeast1-a"), cluster.at("us-east4-a")];
+  [near.rttMs, far.rttMs] = [8, 2];
+  const kv = await open(cluster, { region: "asia-southeast1" });
+  expect(kv.connectedDatacenter).toBe("us-east4-a");
+  [near.rttMs, far.rttMs] = [1, 220];
+  await vi.advanceTimersByTimeAsync(3_000);
+  expect(kv.connectedDatacenter).toBe("asia-southeast1-a");
+  kv.close();
+});
+
 test("open: a dead seed does not matter beside a live one", async () => {
   const cluster = createThreeRegions();
   cluster.kill("us-east4-a");
