@@ -65,7 +65,7 @@ export const WEB_PROJECTS: readonly WebProject[] = [
         void startWorker();
         process.once("SIGTERM", async () => {
           stopping.abort();
-          await kv.closeGracefully();
+          await kv.closeGracefully().catch(console.error);
           process.exit();
         });`,
     },

@@ -94,7 +94,7 @@ test("closeGracefully: by default a stuck job is abandoned after the client's ti
   await vi.advanceTimersByTimeAsync(9_000);
   await expect(closed).rejects.toMatchObject({
     code: "deadline_exceeded",
-    message: expect.stringContaining("within 5000 ms, with 1 queue handlers running and 1 calls in flight"),
+    message: expect.stringContaining("within 5000 ms, with 1 queue message not yet acknowledged and 1 call in flight"),
   });
   expect((await write).ok).toBe(true);
   expect(await messagesLeftFor(other)).toEqual(["stuck"]);

@@ -6,7 +6,7 @@
 // A draining handle takes no messages, but accepts calls: they may be those of a running handler. A closing one refuses calls, and its
 // watches have ended. close() leads from any state to `closed`. The work of a session also counts for the handle that openKv() returned,
 // whose state also applies to the session. That handle keeps no list of its sessions, since a server creates one per request.
-import { KvorumError } from "@kvorum/base";
+import { counted, KvorumError } from "@kvorum/base";
 import { SYSTEM_CLOCK } from "./remote/client-clock.ts";
 
 type Status = "open" | "draining" | "closing" | "closed";
@@ -138,7 +138,10 @@ export class HandleLifecycle {
     this.#failure = new KvorumError(
       "deadline_exceeded",
       `closeGracefully() did not complete within ${timeoutMs} ms, with ${this.#describeWork()}; unacknowledged messages will be redelivered`,
-      { remedy: "pass a longer timeoutMs to closeGracefully(), and do not await it in a queue handler" },
+      {
+        remedy:
+          "check that the cluster is reachable, pass a longer timeoutMs, and do not await this in a queue handler",
+      },
     );
     if (abandonsCalls) {
       this.close();
@@ -180,6 +183,6 @@ export class HandleLifecycle {
   }
 
   #describeWork(): string {
-    return `${this.#handlers} queue handlers running and ${this.#calls} calls in flight`;
+    return `${counted(this.#handlers, "queue message")} not yet acknowledged and ${counted(this.#calls, "call")} in flight`;
   }
 }
