@@ -15,7 +15,7 @@ import type { PendingWrite } from "./atomic-operation.ts";
 import { BadResource, checkingArguments, errorFromOutcome } from "./deno-errors.ts";
 import { HandleLifecycle } from "./handle-lifecycle.ts";
 import type { KvCommitError, KvCommitResult, KvConsistencyLevel, KvReadOptions, KvWriteOptions } from "./kv-types.ts";
-import { LazySubmitter } from "./lazy-submitter.ts";
+import type { LazySubmitter } from "./lazy-submitter.ts";
 import { captureCallSite } from "./observers/call-site.ts";
 import type { KvCall, KvMethod, KvObserver } from "./observers/observer.ts";
 import { type KvAudit, SessionAudit } from "./observers/session-audit.ts";
@@ -77,7 +77,7 @@ export class KvSession {
     assertDatabase(parts.database);
     this.#parts = parts;
     this.submitter = submitter;
-    this.#lazy = submitter instanceof LazySubmitter ? submitter : undefined;
+    this.#lazy = isLazy(submitter) ? submitter : undefined;
     this.timeoutMs = parts.timeoutMs;
     // A missing cookie or header gives null or "".
     const bookmark = parts.bookmark === null || parts.bookmark === "" ? undefined : parts.bookmark;
@@ -286,4 +286,9 @@ export class KvSession {
       throw new KvorumError("no_leader", text);
     }
   }
+}
+
+/** Not instanceof, so that a bundle without openKv(), such as the playground's, does not contain the class. */
+function isLazy(submitter: Submitter): submitter is LazySubmitter {
+  return "whenOpen" in submitter;
 }

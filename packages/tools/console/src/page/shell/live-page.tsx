@@ -4,6 +4,7 @@ import type { ApiClient } from "../api/api-client.ts";
 import type { QueryContext } from "../api/use-query.ts";
 import { DatabaseView } from "../data/database-view.tsx";
 import type { Model } from "../model.ts";
+import { RegionsPanel } from "../regions/regions-panel.tsx";
 import { RequestsView } from "../requests/requests-view.tsx";
 import { ClusterView, PageHeader } from "./page.tsx";
 import "@kvorum/drawing/profile.css";
@@ -12,6 +13,7 @@ import "../data/data.css";
 import "../requests/requests.css";
 
 const VIEWS = ["Requests", "Data", "Cluster"] as const;
+const REGIONS_TAB = { id: "regions", name: "Regions", Panel: RegionsPanel };
 type View = (typeof VIEWS)[number];
 
 interface LivePageProps {
@@ -46,7 +48,7 @@ export function LivePage({ model, api, defaultView }: LivePageProps) {
       <main class="view" hidden={view !== "Data"}>
         <DatabaseView context={contextOf("Data")} regions={regions} />
       </main>
-      <ClusterView model={model} isHidden={view !== "Cluster"} />
+      <ClusterView model={model} isHidden={view !== "Cluster"} firstTab={REGIONS_TAB} />
     </div>
   );
 }

@@ -1,4 +1,4 @@
-// The page header and the Cluster view: the map, clients and timeline, with regions, lessons, traces and scenarios at the side.
+// The page header and the Cluster view: the map, clients and timeline, with lessons, traces and scenarios at the side.
 import "@kvorum/drawing/style.css";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
@@ -16,7 +16,7 @@ import "./controls.css";
 import "./shell.css";
 import type { Topology } from "@kvorum/wan";
 import type { Scene } from "../../protocol/scene.ts";
-import { SideTabs } from "./side-tabs.tsx";
+import { SideTabs, type Tab } from "./side-tabs.tsx";
 
 /** The playground has only this view. */
 export function Page({ model }: { readonly model: Model }) {
@@ -55,7 +55,14 @@ export function PageHeader({ model, hasSkipLink, children }: PageHeaderProps) {
   );
 }
 
-export function ClusterView({ model, isHidden = false }: { readonly model: Model; readonly isHidden?: boolean }) {
+interface ClusterViewProps {
+  readonly model: Model;
+  readonly isHidden?: boolean;
+  /** Precedes the lessons, on which the playground opens. */
+  readonly firstTab?: Tab;
+}
+
+export function ClusterView({ model, isHidden = false, firstTab }: ClusterViewProps) {
   const [world, known] = [model.world.value, model.scene.value];
   const scene = known ?? (world === null ? null : startingScene(world.topology));
   const [asked, setAsked] = useState<{ readonly target: Target; readonly opener: HTMLElement } | null>(null);
@@ -79,7 +86,7 @@ export function ClusterView({ model, isHidden = false }: { readonly model: Model
         <div class="shell-clients" id="clients" tabIndex={-1}>
           <ClientsPanel model={model} />
         </div>
-        <SideTabs model={model} />
+        <SideTabs model={model} firstTab={firstTab} />
         <div class="shell-time">
           <TimelinePanel model={model} />
         </div>

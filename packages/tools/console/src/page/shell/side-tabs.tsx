@@ -1,23 +1,27 @@
-// The side tabs for the regions, lessons, write traces and scenarios, navigable with the arrow keys.
+// The side tabs for lessons, write traces and scenarios, navigable with the arrow keys.
+import type { FunctionComponent } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { LessonsPanel } from "../lessons/lessons-panel.tsx";
 import type { Model } from "../model.ts";
-import { RegionsPanel } from "../regions/regions-panel.tsx";
 import { ScenariosPanel } from "../scenarios/scenarios-panel.tsx";
 import { TracePanel } from "../trace/trace-panel.tsx";
 
-const TABS = [
-  { id: "regions", name: "Regions", Panel: RegionsPanel },
+export interface Tab {
+  readonly id: string;
+  readonly name: string;
+  readonly Panel: FunctionComponent<{ readonly model: Model }>;
+}
+
+const TABS: readonly Tab[] = [
   { id: "lessons", name: "Lessons", Panel: LessonsPanel },
   { id: "trace", name: "Write trace", Panel: TracePanel },
   { id: "scenarios", name: "Scenarios", Panel: ScenariosPanel },
-] as const;
+];
 
 const STEPS: Readonly<Record<string, number>> = { ArrowRight: 1, ArrowLeft: -1 };
 
-export function SideTabs({ model }: { readonly model: Model }) {
-  // The playground is for learning, so it opens on the lessons.
-  const tabs = model.world.value?.mode === "live" ? TABS : TABS.filter(({ id }) => id !== "regions");
+export function SideTabs({ model, firstTab }: { readonly model: Model; readonly firstTab: Tab | undefined }) {
+  const tabs = firstTab === undefined ? TABS : [firstTab, ...TABS];
   const [chosen, choose] = useState(0);
   const list = useRef<HTMLDivElement>(null);
   const go = (event: KeyboardEvent): void => {
