@@ -102,7 +102,7 @@ test("page: a forced failover requires confirming a warning", async () => {
 test("page: the table behind the map opens the same menus", async () => {
   await using shown = await server.open(browser, DESKTOP);
   const { page } = shown;
-  expect(await page.getByRole("row", { name: /asia-southeast1-a relay up 118 ms/ }).count()).toBe(1);
+  expect(await page.getByRole("row", { name: /asia-southeast1-a relay up at most 118 ms/ }).count()).toBe(1);
   await page.getByRole("button", { name: "As a table" }).click();
   await page.getByRole("table", { name: "Datacenters" }).getByRole("button", { name: "us-east4-c" }).click();
   await page.getByRole("dialog", { name: /us-east4-c/ }).waitFor();

@@ -59,7 +59,7 @@ export function behindOf(scene: Scene, region: string): Behind {
   }
   return found.ageMs < 1
     ? { description: "up to date", isMuch: false }
-    : { description: `at most ${formatRoughMs(found.ageMs)} behind`, isMuch: found.ageMs >= BEHIND_MS_MUCH };
+    : { description: `age ≤${formatRoughMs(found.ageMs)}`, isMuch: found.ageMs >= BEHIND_MS_MUCH };
 }
 
 /** A one-sentence summary of the cluster: the primary region and its followers. */
