@@ -89,7 +89,9 @@ test("compose: a project that Compose rejects is not replaced by kvorum's own", 
 });
 
 test("compose: commands that only read find the cluster, and the others name the option", async () => {
-  expect(await mustRun(running, "kvorum status")).toMatch(/^eastus +127.0.0.1:18410 .*19410\/eastus\/eventual$/ms);
+  expect(await mustRun(running, "kvorum status")).toMatch(
+    /^eastus +kvorum:\/\/127.0.0.1:18410\?region=eastus .*19410\/eastus\/eventual$/ms,
+  );
   await mustRun(running, "kvorum database list --region 'East US'");
   for (const command of [`set '["a"]' 1`, "leader --to a"]) {
     expect(await shell(running, `kvorum ${command}`)).toEqual({
@@ -115,7 +117,9 @@ test("compose: for a file without the published ports, status maps the datacente
     directory,
     `kvorum compose --topology one.yaml --port-offset 11200 | sed s/KVORUM_PUBLISHED_PORTS/UNUSED/ > ${FILE}; docker compose -f ${FILE} up -d --wait`,
   );
-  expect(await mustRun(directory, "kvorum status")).toMatch(/^eastus +a=127.0.0.1:18610,b=127.0.0.1:18611 /m);
+  expect(await mustRun(directory, "kvorum status")).toMatch(
+    /^eastus +a=127.0.0.1:18610,b=127.0.0.1:18611\?region=eastus /m,
+  );
 });
 
 test("compose: faults end with down, and the advice starts the cluster again", { tags: ["full"] }, async () => {

@@ -62,7 +62,7 @@ export async function composeUp(project: UserProject, { start, compose }: Compos
   const expected = wanted
     .replace(OTHER_REGIONS, "")
     .replace("9 datacenters in 4", "2 datacenters in 2")
-    .replace(/^stop .*/m, "");
+    .replace(/^stop .*/m, "…");
   expectSample(start, expected, found);
   expect(await project.mustRun("kvorum status --cluster compose")).toContain("2 of 2 datacenters up");
   const measured = await project.run(`${compose} run --rm -v "$PWD/short.yaml:/work/short.yaml" scenario short.yaml`);
