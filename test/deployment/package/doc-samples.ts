@@ -17,6 +17,7 @@ declare function book(kv: import("kvorum").Kv, name: string): Promise<boolean>;
 declare function ship(message: unknown): void;
 interface Note { id: string; text: string; likes: number }
 `,
+  "main.ts": "export {};",
   "routes.ts": "export declare function handle(request: Request): Promise<Response>;",
   "notes.ts": `
 export async function addNote(_text: string): Promise<void> {}
