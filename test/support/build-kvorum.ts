@@ -18,6 +18,8 @@ export function setup(): void {
   }
   const { status, stdout, stderr } = spawnSync("npm run prepare", {
     cwd: REPOSITORY_DIRECTORY,
+    // Vitest sets "test", with which Vite would build a larger page than the published one.
+    env: { ...process.env, NODE_ENV: "production" },
     encoding: "utf8",
     shell: true,
   });
