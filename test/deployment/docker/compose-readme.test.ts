@@ -39,7 +39,8 @@ test("compose up: the README's regions serve every use, and their data moves to 
   await useSdk(project, /^ap-south-1 +Mumbai +(\S+)/m.exec(block)?.[1] ?? "");
   const lag = /^measure lag +(.*)/m.exec(block)?.[1] ?? "false";
   for (const scenario of ["replication-lag", "leader-crash", "region-partition"]) {
-    expect.soft(await project.run(lag.replace("replication-lag", scenario))).toMatchObject({ exitCode: 0 });
+    const { exitCode, output } = await project.run(lag.replace("replication-lag", scenario));
+    expect.soft(exitCode, output).toBe(0);
   }
 
   const refused = await project.run("npx kvorum compose up --topology Virginia,Ireland,Mumbai");
