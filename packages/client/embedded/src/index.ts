@@ -17,5 +17,5 @@ export {
 export { openDenoPath } from "./open-deno-path.ts";
 export { openKv } from "./open-kv.ts";
 export { STORE_CONFIGURATION, STORE_IDENTITY } from "./store/local-replica.ts";
-export { openFolderStore, openMemoryStore, readFolderState } from "./store/local-store.ts";
+export { openFolderReplica, openFolderStore, openMemoryStore, readFolderState } from "./store/local-store.ts";
 export { storeFolderOf } from "./store/store-path.ts";

@@ -10,7 +10,7 @@ import { openLmdbStores } from "@kvorum/storage";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { openKv } from "../open-kv.ts";
 import { STORE_IDENTITY } from "../store/local-replica.ts";
-import { readFolderState } from "../store/local-store.ts";
+import { openFolderReplica, readFolderState } from "../store/local-store.ts";
 import { type HolderAddress, socketPathOf } from "./holder-address.ts";
 import { MESSAGE, MessageSocket } from "./message-socket.ts";
 
@@ -70,6 +70,16 @@ test("sharing: a client's watch and listener continue after the holder is killed
   await end(holder, "kill");
   await kv.atomic().set(["a"], 2).enqueue("after").commit();
   expect([(await changes.read()).value?.[0]?.value, await received.promise]).toEqual([2, "after"]);
+});
+
+test("sharing: only the holder gets the replica", async () => {
+  const path = createPath();
+  const holder = await start(path);
+  await expect(openFolderReplica(path)).rejects.toMatchObject({ code: "data_locked" });
+  await end(holder, "return");
+  const { submitter, replica } = await openFolderReplica(path);
+  onTestFinished(() => submitter.close());
+  expect((await Array.fromAsync(replica.readState())).at(-1)?.isLast).toBe(true);
 });
 
 test("sharing: a holder exits although one client is busy and another is blocked with unread results", async () => {

@@ -36,6 +36,27 @@ export async function openFolderStore(directory: string, timeoutMs = TIMEOUT_MS_
 }
 
 /**
+ * As openFolderStore, with the replica, which has applied its whole log and stays open until the submitter is closed.
+ * @throws KvorumError data_locked — another thread or process holds the store, and so has its replica
+ */
+export async function openFolderReplica(
+  directory: string,
+): Promise<{ readonly submitter: Submitter; readonly replica: SharedReplica }> {
+  const submitter = await openFolderStore(directory);
+  if (submitter instanceof ClientSubmitter) {
+    submitter.close();
+    throw new KvorumError(
+      "data_locked",
+      `cannot open the replica of ${directory}: another thread or process holds it`,
+      {
+        remedy: "close the store there, or use openFolderStore(), which shares it",
+      },
+    );
+  }
+  return { submitter, replica: findHeldReplica(provideStoreFolder(directory)) };
+}
+
+/**
  * The state of a store for a backup, from one snapshot.
  * @throws KvorumError unreachable — the holder closed the store meanwhile; and as openFolderStore
  */
