@@ -29,6 +29,8 @@ export const ITERATION_RESPONSE_BYTES_MAX = 4 * 1024 * 1024;
 export const ANSWER_ENTRY_BYTES = 128;
 /** How often open operations are scanned for deadlines and retries, in ms. Timeouts are late by at most this. */
 export const REQUEST_SWEEP_INTERVAL_MS = 50;
+/** Leader hints that a forwarded operation follows before it waits for the next sweep: an outdated one, and the right one. */
+export const REDIRECTS_MAX = 2;
 /**
  * Interval of inquiries about an unanswered forwarded operation, in ms: well above the matrix's longest round trip (0.4
  * s).

@@ -154,3 +154,6 @@ export const SEQUENCE = {
 
 /** A bad quartz is off by 0.01 %, a virtual machine's clock under load by ten times that. */
 export const DRIFT_SHARE_MAX = 0.001;
+
+/** How often one operation may be forwarded in a second: twice what a node sends if every attempt meets outdated leader hints. */
+export const FORWARDS_PER_SECOND_MAX = 120;

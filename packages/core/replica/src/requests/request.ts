@@ -43,6 +43,8 @@ export class Request {
   wasDispatched = false;
   /** The request was retried after an unanswered attempt that may have taken effect, so a rejection is not definitive. */
   mayHaveApplied = false;
+  /** Leader hints that it has followed since it was last routed. */
+  redirects = 0;
   /** A session read waits locally for its bookmark until this time, and is then forwarded to the leader. */
   waitsHereUntilMs: InstantMs | undefined;
   /** Called when it is answered; set by the owner of the open-request count. */

@@ -1,7 +1,12 @@
 import { createEpoch, createLogIndex, createTerm } from "@kvorum/base";
 import type { Consistency, Operation, Outcome } from "@kvorum/kv";
 import { expect, test } from "vitest";
-import { OPERATIONS_OPEN_MAX, REQUESTS_OPEN_BYTES_MAX, SESSION_WAIT_MS_MAX } from "../limits.ts";
+import {
+  OPERATIONS_OPEN_MAX,
+  REQUEST_SWEEP_INTERVAL_MS,
+  REQUESTS_OPEN_BYTES_MAX,
+  SESSION_WAIT_MS_MAX,
+} from "../limits.ts";
 import { elsewhere, here, RouterHarness } from "../testing/router-harness.ts";
 
 const strong: Consistency = { level: "strong" };
@@ -273,5 +278,26 @@ test("overload: answered operations free capacity", () => {
     harness.view,
     harness.now,
   );
+  expect(answer).toEqual([]);
+});
+
+test("forward: hints that form a cycle are followed twice, and the operation then waits for the next sweep", () => {
+  const harness = new RouterHarness();
+  const answer = harness.read(strong);
+  harness.iterate();
+  const hint: Outcome = { kind: "failed", code: "not_leader", message: "", leader: elsewhere };
+  const refuseAll = (): void => {
+    for (let i = harness.sent.length - 1; i < Math.min(harness.sent.length, 100); i++) {
+      const { requestId } = harness.sent[i].message;
+      harness.router.forwardReturned(requestId, hint, harness.view, harness.now);
+      harness.iterate();
+    }
+  };
+  refuseAll();
+  expect(harness.forwarded).toHaveLength(3);
+  harness.passMs(REQUEST_SWEEP_INTERVAL_MS);
+  harness.iterate();
+  refuseAll();
+  expect(harness.forwarded).toHaveLength(6);
   expect(answer).toEqual([]);
 });

@@ -16,7 +16,7 @@ import {
 import { type AppliedEntry, isLongPoll, type Outcome } from "@kvorum/kv";
 import type { ConfirmedRead } from "@kvorum/raft";
 import type { ClusterVersion } from "../cluster/cluster-version.ts";
-import { REQUEST_SWEEP_INTERVAL_MS, REQUESTS_OPEN_BYTES_MAX } from "../limits.ts";
+import { REDIRECTS_MAX, REQUEST_SWEEP_INTERVAL_MS, REQUESTS_OPEN_BYTES_MAX } from "../limits.ts";
 import type { PeerTransport } from "../ports/peer-transport.ts";
 import { type AppliedCommands, CommandQueue, type Propose, type ReadWallTime } from "./command-queue.ts";
 import { Forwarder, quietMsMax } from "./forwarder.ts";
@@ -270,7 +270,10 @@ export class Router {
       return;
     }
     const { request, leader } = unserved;
-    if (leader === null || leader === view.self) {
+    // Outdated hints may form a cycle, which the request would otherwise follow at the speed of the network.
+    request.redirects = outcome.kind === "failed" ? request.redirects + 1 : 0;
+    if (leader === null || leader === view.self || request.redirects > REDIRECTS_MAX) {
+      this.#restart(request, now);
       this.#leaderless.push(request);
     } else {
       this.#forwarder.send(request, leader, now);
@@ -353,10 +356,16 @@ export class Router {
     }
   }
 
+  /** The request begins its route again, and the next sweep must see it. */
+  #restart(request: Request, now: InstantMs): void {
+    request.stage = { kind: "waiting" };
+    request.redirects = 0;
+    this.#sweepAtMs = createInstantMs(Math.min(this.#sweepAtMs, addMs(now, REQUEST_SWEEP_INTERVAL_MS)));
+  }
+
   #route(request: Request, view: LeaderView, now: InstantMs): void {
     const { operation } = request;
-    request.stage = { kind: "waiting" };
-    this.#sweepAtMs = createInstantMs(Math.min(this.#sweepAtMs, addMs(now, REQUEST_SWEEP_INTERVAL_MS)));
+    this.#restart(request, now);
     const isRead = operation.kind === "read" || operation.kind === "watch";
     if (isRead && operation.consistency.level !== "strong") {
       this.#reads.addLocal({ request, operation });

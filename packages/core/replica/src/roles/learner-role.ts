@@ -24,6 +24,7 @@ import type { PeerTransport, ShipLaneMessage, ShippedEntries } from "../ports/pe
 import { type LogPosition, SourceFollower, type SourceFollowerOptions } from "../pulling/source-follower.ts";
 
 export interface LearnerRoleOptions {
+  readonly self: DatacenterId;
   readonly sources: SourceFollowerOptions["sources"];
   readonly ranking: SourceFollowerOptions["ranking"];
   readonly pendingRequests: SourceFollowerOptions["pendingRequests"];
@@ -320,7 +321,8 @@ export class LearnerRole implements CommittedLog {
     }
     if (message.term >= this.#term) {
       this.#term = message.term;
-      this.#leader = message.leader;
+      // The source may not know yet that this replica no longer leads, for example because it lost its disk.
+      this.#leader = message.leader === this.#options.self ? null : message.leader;
     }
   }
 }

@@ -18,6 +18,7 @@ import { Probes } from "../trace/probes.ts";
 import { Trace } from "../trace/trace.ts";
 import type { OnViolation } from "../trace/violation.ts";
 import { checkDurability } from "./durable-log.ts";
+import { ForwardRateChecker } from "./forward-rate.ts";
 
 export interface WorldOptions {
   readonly seed: number;
@@ -43,6 +44,7 @@ export class SimulatedWorld {
     checks: Pick<ClusterListener, "sent" | "dying" | "failed" | "requested" | "responded">,
     onViolation: OnViolation,
   ) {
+    const forwardRate = new ForwardRateChecker(onViolation);
     this.cluster = new SimCluster({
       seed,
       topology,
@@ -61,6 +63,10 @@ export class SimulatedWorld {
       observerOf: (id) => this.#observerOf(id),
       listener: {
         ...checks,
+        sent: (from, to, message) => {
+          checks.sent?.(from, to, message);
+          forwardRate.sent(from, message, this.timeline.nowMs);
+        },
         received: (from, to, message) => this.record(to, kindOf(message), from),
         requested: (client, to, operation) => {
           checks.requested?.(client, to, operation);
