@@ -4,12 +4,12 @@ import { expect, test } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../../support/replica-cluster.ts";
 
 test("a former leader that lost its disk never names itself as the leader", async () => {
-  const refusals = [];
+  const refusals: { from: string; hint: string | null }[] = [];
   const cluster = new ReplicaCluster({
     seed: 1,
     topology: "local",
     onSent: (from, message) => {
-      if (message.kind === "forward_response" && message.outcome.code === "not_leader") {
+      if (message.kind === "forward_response" && message.outcome.kind === "failed") {
         refusals.push({ from, hint: message.outcome.leader });
       }
     },

@@ -28,10 +28,14 @@ export const INFLIGHT_APPENDS_MAX = 4096;
 export const UNCOMMITTED_BYTES_MAX = 64 * MIB;
 
 /**
- * Recent entries kept in memory after they were persisted and committed, so that replication, apply and shipping need not
- * read the disk: two windows' worth.
+ * Memory for the persisted and committed entries that apply, a follower or a learner still needs, so that they need not be read
+ * from the disk: two windows' worth.
  */
 export const TAIL_BYTES_MAX = 16 * MIB;
+/** Memory for recent entries that nothing needs: a peer that reconnects resumes among them. */
+export const TAIL_UNNEEDED_BYTES_MAX = MIB;
+/** The heap that an entry takes besides its frame, in bytes: its object and two typed arrays (measured on Node 24). */
+export const ENTRY_OBJECT_BYTES = 400;
 
 /**
  * ReadIndex rounds in flight; later reads are batched into the next round. More than one round trip's worth gains

@@ -70,6 +70,14 @@ test("tail: entries leave memory only once they are persisted and committed, and
   expect(first.length + second.length).toBe(count);
 });
 
+test("tail: an entry that no receiver needs stays in memory until it is persisted", () => {
+  const { log } = logOf([]);
+  log.append([1, 2, 3].map((index) => createTestEntry(index, 1, TAIL_BYTES_MAX / 10)));
+  log.commitTo(createLogIndex(3));
+  log.evictUnneeded(() => 3);
+  expect(log.startWrite().map(({ index }) => index)).toEqual([1, 2, 3]);
+});
+
 test("uncommittedBytes: an overwritten suffix no longer counts", () => {
   const { log } = logOf([]);
   log.append([createTestEntry(1, 1), createTestEntry(2, 1, 1000)]);

@@ -19,7 +19,6 @@ import {
 } from "@kvorum/base";
 import type { Entry } from "./entry.ts";
 import { EntryTail } from "./entry-tail.ts";
-import { TAIL_BYTES_MAX } from "./limits.ts";
 import type { LogBase, LogReader } from "./ready.ts";
 
 /** Where a log ends. */
@@ -115,6 +114,10 @@ export class RaftLog {
       return this.#tail.slice(from, last, bytesMax);
     }
     return this.#reader.slice(from, createLogIndex(Math.min(last, this.#tail.firstIndex - 1)), bytesMax);
+  }
+
+  evictUnneeded(findUnneededIndex: () => number): void {
+    this.#tail.evictUnneeded(() => Math.min(findUnneededIndex(), this.#persistedIndex, this.#commitIndex));
   }
 
   /** Whether a candidate's log is at least as up to date as this one (Raft §5.4.1). */
@@ -237,7 +240,7 @@ export class RaftLog {
   }
 
   #evict(): void {
-    this.#tail.evict(createLogIndex(Math.min(this.#persistedIndex, this.#commitIndex)), TAIL_BYTES_MAX);
+    this.#tail.evict(createLogIndex(Math.min(this.#persistedIndex, this.#commitIndex)));
   }
 }
 

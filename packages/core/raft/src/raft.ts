@@ -122,6 +122,8 @@ export interface Raft {
    * most about bytesMax. May end before `to`; the caller then continues from the next index.
    */
   entries(from: LogIndex, to: LogIndex, bytesMax: number): readonly Entry[];
+  /** Frees the memory of entries that apply and every receiver already have. `findUnneededIndex` returns the last of them. */
+  evictUnneeded(findUnneededIndex: () => number): void;
   /** @throws KvorumError invariant_broken — always a bug; for simulators, after every step */
   assertInvariants(): void;
 }

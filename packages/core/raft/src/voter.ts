@@ -282,6 +282,10 @@ class RaftVoter implements Raft {
     return this.#state.log.entries(from, to, bytesMax);
   }
 
+  evictUnneeded(findUnneededIndex: () => number): void {
+    this.#state.log.evictUnneeded(findUnneededIndex);
+  }
+
   assertInvariants(): void {
     const { log, term, role } = this.#state;
     log.assertInvariants();

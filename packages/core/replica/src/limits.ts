@@ -152,8 +152,6 @@ export const SHIP_LEADER_SWITCH_DELAY_MS = 3000;
 export const SHIP_SUBSCRIPTION_IDLE_MS_MAX = 10_000;
 /** Maximum number of learners per source. */
 export const SHIP_SUBSCRIPTIONS_MAX = 64;
-/** Recent entries that a learner keeps in memory for its siblings and for apply, in bytes of frames. */
-export const ENTRY_TAIL_BYTES_MAX = 16 * 1024 * 1024;
 
 /** Entries whose commit time is retained: more than six seconds of shipping delay at 10,000 entries a second. */
 export const COMMIT_TIMES_KEPT = 65_536;

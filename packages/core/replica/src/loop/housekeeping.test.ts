@@ -11,7 +11,9 @@ function changesAt(clusterVersion: number) {
   const tasks = ["controls", "catchUp", "guard", "heartbeats", "alarm", "compactor"];
   const housekeeping = new Housekeeping({
     ...Object.fromEntries(tasks.map((name) => [name, { tick: () => false }])),
-    roles: { role: { kind: "voter", isLeader: true, commitIndex: 1, configuration, changeConfiguration } },
+    roles: {
+      role: { kind: "voter", isLeader: true, commitIndex: 1, configuration, changeConfiguration, evictUnneeded() {} },
+    },
     clusterVersion: { current: clusterVersion },
     membership: { place: () => MEMBERS, lineage: [{ epoch: 0, startIndex: 1 }] },
     histories: { retainUnconfirmed() {} },

@@ -116,11 +116,13 @@ export class Housekeeping {
       this.#recordMembers(now);
       this.#recordLease(now);
       const { compactor, shipping } = this.#options;
-      const acknowledged = (): readonly LogIndex[] => [
+      const peerIndexes = (): readonly LogIndex[] => [
         ...shipping.acknowledged,
-        ...(this.archivedIndex === null ? [] : [this.archivedIndex]),
         ...(role.kind === "voter" ? role.followerIndexes : []),
       ];
+      const acknowledged = (): readonly LogIndex[] =>
+        this.archivedIndex === null ? peerIndexes() : [...peerIndexes(), this.archivedIndex];
+      role.evictUnneeded(() => Math.min(applier.appliedIndex, ...peerIndexes()));
       compactor.tick({ appliedIndex: applier.appliedIndex, acknowledged, now });
     }
   }

@@ -288,7 +288,8 @@ test("forward: hints that form a cycle are followed twice, and the operation the
   const hint: Outcome = { kind: "failed", code: "not_leader", message: "", leader: elsewhere };
   const refuseAll = (): void => {
     for (let i = harness.sent.length - 1; i < Math.min(harness.sent.length, 100); i++) {
-      const { requestId } = harness.sent[i].message;
+      const message = harness.sent[i]?.message;
+      const requestId = message?.kind === "forward_request" ? message.requestId : Number.NaN;
       harness.router.forwardReturned(requestId, hint, harness.view, harness.now);
       harness.iterate();
     }

@@ -11,7 +11,7 @@ import {
   type Term,
 } from "@kvorum/base";
 import { type Entry, EntryTail, type HardState } from "@kvorum/raft";
-import { ENTRY_TAIL_BYTES_MAX, LEARNER_WRITE_BYTES_MAX } from "../limits.ts";
+import { LEARNER_WRITE_BYTES_MAX } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import type { CommittedLog } from "../log/committed-log.ts";
 import { isMarkedLost } from "../log/hard-state.ts";
@@ -144,6 +144,10 @@ export class LearnerRole implements CommittedLog {
     return from >= this.#tail.firstIndex
       ? this.#tail.slice(from, to, bytesMax)
       : this.#options.log.slice(from, createLogIndex(Math.min(to, this.#durableIndex)), bytesMax);
+  }
+
+  evictUnneeded(findUnneededIndex: () => number): void {
+    this.#tail.evictUnneeded(() => Math.min(findUnneededIndex(), this.#durableIndex));
   }
 
   /**
@@ -304,7 +308,7 @@ export class LearnerRole implements CommittedLog {
       this.#options.observer.shipLag(now - commitAtMs);
     }
     this.#tail.push(entry);
-    this.#tail.evict(this.#durableIndex, ENTRY_TAIL_BYTES_MAX);
+    this.#tail.evict(this.#durableIndex);
     this.#unwritten.push(entry);
     this.#receivedIndex = entry.index;
     this.#receivedEpoch = entry.epoch;

@@ -225,6 +225,10 @@ export class VoterRole implements CommittedLog {
     return this.#raft.entries(from, to, bytesMax);
   }
 
+  evictUnneeded(findUnneededIndex: () => number): void {
+    this.#raft.evictUnneeded(findUnneededIndex);
+  }
+
   step(message: RaftMessage, now: InstantMs): void {
     const isOfLeader = message.kind === "append" || message.kind === "heartbeat" || message.kind === "snapshot_notice";
     this.#leaderHeardAtMs = isOfLeader ? now : this.#leaderHeardAtMs;
