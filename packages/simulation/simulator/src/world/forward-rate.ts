@@ -42,9 +42,10 @@ function identityOf(operation: Operation): object | null {
     case "commit":
       return operation.write;
     case "read":
-      return operation.ranges;
+      // All probes of all clients share one empty list.
+      return operation.ranges.length === 0 ? null : operation.ranges;
     case "watch":
-      return operation.keys;
+      return operation.seen ?? operation.keys;
     case "queue":
       return operation.step;
     case "drop_database":
