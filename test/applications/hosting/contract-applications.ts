@@ -106,6 +106,30 @@ export const APPLICATIONS: readonly Application[] = [
       }`,
   },
   {
+    name: "`fetch` under a timeout",
+    expected: "the whole body",
+    source: `import { slowUrl } from "./real-cluster.mjs";
+      export async function observe() {
+        let timer;
+        const text = fetch(slowUrl).then((response) => response.text());
+        const timeout = new Promise((resolve) => (timer = setTimeout(resolve, 30_000, "timed out")));
+        return await Promise.race([text, timeout]).finally(() => clearTimeout(timer));
+      }`,
+  },
+  {
+    name: "`fetch` from the application's own server",
+    expected: "served",
+    source: `import { once } from "node:events"; import { createServer } from "node:http"; import { openKv } from "kvorum";
+      const kv = await openKv();
+      const server = createServer(async (_, response) => {
+        await kv.set(["served"], "served");
+        await new Promise((resolve) => setTimeout(resolve, 10));
+        response.setHeader("connection", "close").end((await kv.get(["served"])).value);
+      });
+      await once(server.listen(0, "127.0.0.1"), "listening");
+      export const observe = async () => await (await fetch("http://127.0.0.1:" + server.address().port)).text();`,
+  },
+  {
     name: "Random values",
     source: `export const observe = () =>
       "drawn " + [Math.random(), crypto.randomUUID(), crypto.getRandomValues(new Uint32Array(1))];`,

@@ -23,6 +23,9 @@ const ALL = `import { existsSync, writeFileSync } from "node:fs";
     writeFileSync("observed.json", JSON.stringify(observed));
   }`;
 
+/** Longer than any tool waits for work that it does not know. */
+const SLOW_BODY_MS = 200;
+
 const inRuntime = (runtime: Runtime) => [runtime, ...(runtime === "deno" ? ["run", "-A"] : []), "main.mjs"];
 
 /** In the order of the table's columns. */
@@ -81,7 +84,11 @@ test("the table has a row for each difference, and no other", () => {
 
 test.for(TOOLS)("$tool keeps the contract", async ({ tool, main, command }) => {
   let requests = 0;
-  const realCluster = createServer((_, response) => response.end(`${++requests}`)).listen(0, "127.0.0.1");
+  const realCluster = createServer(({ url }, response) => {
+    requests += Number(url !== "/slow");
+    response.write("the whole");
+    setTimeout(() => response.end(" body"), SLOW_BODY_MS);
+  }).listen(0, "127.0.0.1");
   onTestFinished(() => void realCluster.close());
   await once(realCluster, "listening");
   const observed: Record<Runtime, string[]> = { node: [], deno: [] };
@@ -89,7 +96,7 @@ test.for(TOOLS)("$tool keeps the contract", async ({ tool, main, command }) => {
     using project = new Project({
       ...Object.fromEntries(APPLICATIONS.map(({ source }, i) => [`${i}.mjs`, source])),
       ...(runtime === "deno" && { "deno.json": '{ "unstable": ["kv"] }' }),
-      "real-cluster.mjs": `export const url = "http://127.0.0.1:${(realCluster.address() as AddressInfo).port}";`,
+      "real-cluster.mjs": `export const url = "http://127.0.0.1:${(realCluster.address() as AddressInfo).port}", slowUrl = url + "/slow";`,
       "all.mjs": ALL,
       "main.mjs": main,
     }).install();

@@ -1,4 +1,5 @@
 // The part of Deno's API that the hook uses or replaces.
+import { replaceProperties } from "../host/replace-properties.ts";
 
 export interface ServeOptions {
   readonly port?: number;
@@ -47,16 +48,11 @@ export function programName(): string {
   return (process.argv[1] ?? "").split(/[\\/]/).at(-1) ?? "";
 }
 
-/** Works for accessors too, which many of Deno's properties are. */
-export function replaceProperty(target: object, name: string, value: unknown): void {
-  Object.defineProperty(target, name, { value, configurable: true, writable: true });
-}
-
 /** Changes the arguments of a function or a class, and nothing else about it. */
 export function mapArguments(target: object, name: string, map: (parameters: unknown[]) => unknown[]): void {
   const handler: ProxyHandler<() => unknown> = {
     apply: (native, self, parameters) => Reflect.apply(native, self, map(parameters)),
     construct: (native, parameters, subclass) => Reflect.construct(native, map(parameters), subclass),
   };
-  replaceProperty(target, name, new Proxy(Reflect.get(target, name), handler));
+  replaceProperties(target, { [name]: new Proxy(Reflect.get(target, name), handler) });
 }

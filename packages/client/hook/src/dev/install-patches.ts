@@ -5,8 +5,9 @@ import { ChildProcess } from "node:child_process";
 import { Socket } from "node:net";
 import { Kv, type KvParts, v8Serializer } from "@kvorum/sdk";
 import { hostDenoKvPackage } from "../host/deno-kv-package.ts";
+import { replaceProperties } from "../host/replace-properties.ts";
 import { hostStores } from "../host/stores.ts";
-import { deno, mapArguments, replaceProperty } from "./deno-api.ts";
+import { deno, mapArguments } from "./deno-api.ts";
 import type { HookParts } from "./hook-parts.ts";
 import { CALL_TIMEOUT_MS } from "./limits.ts";
 import { patchDenoCron, patchDenoWorker } from "./patch-deno-runtime.ts";
@@ -133,7 +134,7 @@ function patchBroadcastChannel(link: SupervisorLink): void {
       channel.dispatchEvent(new MessageEvent("message", { data }));
     }
   };
-  replaceProperty(globalThis, "BroadcastChannel", BroadcastChannel);
+  replaceProperties(globalThis, { BroadcastChannel });
 }
 
 /**

@@ -1,5 +1,5 @@
 // Puts a function between the application and the global fetch().
-import { replaceProperty } from "./deno-api.ts";
+import { replaceProperties } from "../host/replace-properties.ts";
 
 export interface FetchTarget {
   readonly method: string;
@@ -19,5 +19,5 @@ export function interceptFetch(
     const method = String(init?.method ?? request?.method ?? "GET").toUpperCase();
     return url?.protocol.startsWith("http") ? intercept({ method, url, parameters }, send) : send();
   };
-  replaceProperty(globalThis, "fetch", new Proxy(fetch, { apply }));
+  replaceProperties(globalThis, { fetch: new Proxy(fetch, { apply }) });
 }

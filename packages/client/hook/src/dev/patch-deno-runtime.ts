@@ -1,7 +1,8 @@
 // Patches of what only Deno has: web workers and Deno.cron.
 
 import { pathToFileURL } from "node:url";
-import { type DenoApi, isPermitted, mapArguments, replaceProperty } from "./deno-api.ts";
+import { replaceProperties } from "../host/replace-properties.ts";
+import { type DenoApi, isPermitted, mapArguments } from "./deno-api.ts";
 import type { HookParts } from "./hook-parts.ts";
 import { CRON_METHOD, type Header } from "./recording.ts";
 
@@ -28,7 +29,7 @@ export function patchDenoWorker(preloadPath: string): void {
   });
   const ownUrl: string | undefined = Reflect.get(globalThis, Symbol.for(WORKER_URL));
   if (ownUrl !== undefined) {
-    replaceProperty(globalThis, "location", new URL(ownUrl));
+    replaceProperties(globalThis, { location: new URL(ownUrl) });
     for (const name of ["fetch", "Request", "Worker"]) {
       mapArguments(globalThis, name, ([url, ...rest]) => [
         typeof url === "string" ? (URL.parse(url, ownUrl)?.href ?? url) : url,
@@ -54,9 +55,10 @@ export function patchDenoCron(deno: DenoApi, { config, recorder, http }: HookPar
     // The other copies register an empty job, so that they validate the arguments and stay alive in the same way.
     return () => (config.runsCron ? run([]) : undefined);
   };
-  replaceProperty(deno, "cron", (name: string, ...rest: (object | (() => unknown))[]) =>
-    cron(name, ...rest.map((given) => (typeof given === "function" ? wrap(name, () => given()) : given))),
-  );
+  replaceProperties(deno, {
+    cron: (name: string, ...rest: (object | (() => unknown))[]) =>
+      cron(name, ...rest.map((given) => (typeof given === "function" ? wrap(name, () => given()) : given))),
+  });
 }
 
 function moduleOf(source: string): string {

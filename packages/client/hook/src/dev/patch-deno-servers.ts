@@ -1,5 +1,6 @@
 // Gives Deno's servers the copy's ports, and records their requests and WebSocket messages.
-import { type DenoApi, type Listener, replaceProperty, type ServeHandler, type ServeOptions } from "./deno-api.ts";
+import { replaceProperties } from "../host/replace-properties.ts";
+import type { DenoApi, Listener, ServeHandler, ServeOptions } from "./deno-api.ts";
 import type { HookParts, ReceivedRequest } from "./hook-parts.ts";
 import { SERVE_ADDRESS } from "./protocol.ts";
 import type { RecordedRequest, RequestRecorder } from "./request-recorder.ts";
@@ -20,13 +21,14 @@ export function patchDenoServers(deno: DenoApi, parts: HookParts): void {
       ? listenOnOwnPort(parts, options, true, (changed) => nativeServe(changed, recorded(parts, handler)))
       : nativeServe(first, second); // throws Deno's error
   };
-  replaceProperty(deno, "serve", serve);
+  replaceProperties(deno, { serve });
   for (const name of ["listen", "listenTls"] as const) {
     const listen = deno[name];
     // Port 0 is how a program looks for a free port.
-    replaceProperty(deno, name, (options: ServeOptions) =>
-      options?.port ? listenOnOwnPort(parts, options, false, listen) : listen(options),
-    );
+    replaceProperties(deno, {
+      [name]: (options: ServeOptions) =>
+        options?.port ? listenOnOwnPort(parts, options, false, listen) : listen(options),
+    });
   }
   patchServeHttp(deno, parts);
   patchUpgrade(deno, recorder);
@@ -152,51 +154,57 @@ function patchServeHttp(deno: DenoApi, parts: HookParts): void {
   if (serveHttp === undefined) {
     return;
   }
-  replaceProperty(deno, "serveHttp", (socket: unknown) => {
-    const connection = serveHttp(socket);
-    const nextRequest = connection.nextRequest.bind(connection);
-    replaceProperty(connection, "nextRequest", async () => {
-      const event = await nextRequest();
-      if (event === null) {
-        return null;
-      }
-      const recording = begin(parts, event.request);
-      if (recording === undefined) {
-        return await new Promise(() => {});
-      }
-      const respondWith: typeof event.respondWith = (response) => {
-        const sent = Promise.withResolvers<void>();
-        const timed = respond(parts, recording, () => response, sent.promise);
-        return recorder.run(recording, () => event.respondWith(timed)).finally(sent.resolve);
-      };
-      const adopting = <T>(value: T): T => {
-        recorder.adopt(recording);
-        return value;
-      };
-      return {
-        get request() {
-          return adopting(event.request);
+  replaceProperties(deno, {
+    serveHttp: (socket: unknown) => {
+      const connection = serveHttp(socket);
+      const nextRequest = connection.nextRequest.bind(connection);
+      replaceProperties(connection, {
+        nextRequest: async () => {
+          const event = await nextRequest();
+          if (event === null) {
+            return null;
+          }
+          const recording = begin(parts, event.request);
+          if (recording === undefined) {
+            return await new Promise(() => {});
+          }
+          const respondWith: typeof event.respondWith = (response) => {
+            const sent = Promise.withResolvers<void>();
+            const timed = respond(parts, recording, () => response, sent.promise);
+            return recorder.run(recording, () => event.respondWith(timed)).finally(sent.resolve);
+          };
+          const adopting = <T>(value: T): T => {
+            recorder.adopt(recording);
+            return value;
+          };
+          return {
+            get request() {
+              return adopting(event.request);
+            },
+            get respondWith() {
+              return adopting(respondWith);
+            },
+          };
         },
-        get respondWith() {
-          return adopting(respondWith);
-        },
-      };
-    });
-    return connection;
+      });
+      return connection;
+    },
   });
 }
 
 function patchUpgrade(deno: DenoApi, recorder: RequestRecorder): void {
   const { upgradeWebSocket } = deno;
-  replaceProperty(deno, "upgradeWebSocket", (request: Request, options?: unknown) => {
-    const name = `WS ${pathOf(request)}`;
-    const upgrade = upgradeWebSocket(request, options);
-    const { socket } = upgrade;
-    // Listeners run in order, so this one precedes the application's.
-    for (const type of ["open", "message", "close"]) {
-      socket.addEventListener(type, () => recorder.enter(recorder.begin("websocket", name)));
-    }
-    return upgrade;
+  replaceProperties(deno, {
+    upgradeWebSocket: (request: Request, options?: unknown) => {
+      const name = `WS ${pathOf(request)}`;
+      const upgrade = upgradeWebSocket(request, options);
+      const { socket } = upgrade;
+      // Listeners run in order, so this one precedes the application's.
+      for (const type of ["open", "message", "close"]) {
+        socket.addEventListener(type, () => recorder.enter(recorder.begin("websocket", name)));
+      }
+      return upgrade;
+    },
   });
 }
 

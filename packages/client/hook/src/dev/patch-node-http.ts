@@ -1,9 +1,11 @@
 // Gives the servers of node:http and node:https the copy's ports, and records their requests and WebSocket messages.
+
 import type { EventEmitter } from "node:events";
 import http, { type IncomingMessage, type ServerResponse } from "node:http";
 import https from "node:https";
 import type { Server } from "node:net";
-import { mapArguments, replaceProperty } from "./deno-api.ts";
+import { replaceProperties } from "../host/replace-properties.ts";
+import { mapArguments } from "./deno-api.ts";
 import type { HookParts, ReceivedRequest } from "./hook-parts.ts";
 import type { RecordedRequest, RequestRecorder } from "./request-recorder.ts";
 import type { ServerPorts } from "./server-ports.ts";
@@ -26,59 +28,63 @@ export function patchNodeHttp(parts: HookParts): void {
 
 function patchListen(prototype: Server, ports: ServerPorts): void {
   const { listen } = prototype;
-  replaceProperty(prototype, "listen", function (this: Server, first: unknown, ...rest: unknown[]): Server {
-    const isOptions = typeof first === "object" && first !== null;
-    const named = String(isOptions ? Reflect.get(first, "port") : first);
-    // A socket path, a handle, or no port, which means any.
-    if (!/^\d+$/.test(named)) {
-      bindings.delete(this);
-      return Reflect.apply(listen, this, [first, ...rest]);
-    }
-    const listenWith = (port: number, others: unknown[]): Server =>
-      Reflect.apply(listen, this, [isOptions ? { ...first, port } : port, ...others]);
-    const [port = 0, ...candidates] = ports.candidates(Number(named));
-    const withoutCallback = rest.filter((given) => typeof given !== "function");
-    bindings.set(this, { named: Number(named), candidates, listenOn: (next) => listenWith(next, withoutCallback) });
-    return listenWith(port, rest);
+  replaceProperties(prototype, {
+    listen: function (this: Server, first: unknown, ...rest: unknown[]): Server {
+      const isOptions = typeof first === "object" && first !== null;
+      const named = String(isOptions ? Reflect.get(first, "port") : first);
+      // A socket path, a handle, or no port, which means any.
+      if (!/^\d+$/.test(named)) {
+        bindings.delete(this);
+        return Reflect.apply(listen, this, [first, ...rest]);
+      }
+      const listenWith = (port: number, others: unknown[]): Server =>
+        Reflect.apply(listen, this, [isOptions ? { ...first, port } : port, ...others]);
+      const [port = 0, ...candidates] = ports.candidates(Number(named));
+      const withoutCallback = rest.filter((given) => typeof given !== "function");
+      bindings.set(this, { named: Number(named), candidates, listenOn: (next) => listenWith(next, withoutCallback) });
+      return listenWith(port, rest);
+    },
   });
 }
 
 function patchEmit(prototype: Server, parts: HookParts): void {
   const { recorder, ports, http: observer } = parts;
   const { emit } = prototype;
-  replaceProperty(prototype, "emit", function (this: Server, ...parameters: [string, IncomingMessage, ServerResponse]) {
-    const [event, request, response] = parameters;
-    const dispatch = (): boolean => Reflect.apply(emit, this, parameters);
-    const binding = bindings.get(this);
-    switch (event) {
-      case "error": {
-        const next = Object(request).code === "EADDRINUSE" ? binding?.candidates.shift() : undefined;
-        return next === undefined ? dispatch() : (binding?.listenOn(next) ?? true);
-      }
-      case "listening": {
-        const address = this.address();
-        if (typeof address === "string") {
-          observer?.listening?.({ path: address }, true);
-        } else if (address !== null) {
-          const bound = { isTls: this instanceof https.Server, host: address.address, port: address.port };
-          ports.announce(binding?.named, bound);
-          observer?.listening?.(bound, true);
+  replaceProperties(prototype, {
+    emit: function (this: Server, ...parameters: [string, IncomingMessage, ServerResponse]) {
+      const [event, request, response] = parameters;
+      const dispatch = (): boolean => Reflect.apply(emit, this, parameters);
+      const binding = bindings.get(this);
+      switch (event) {
+        case "error": {
+          const next = Object(request).code === "EADDRINUSE" ? binding?.candidates.shift() : undefined;
+          return next === undefined ? dispatch() : (binding?.listenOn(next) ?? true);
         }
-        return dispatch();
+        case "listening": {
+          const address = this.address();
+          if (typeof address === "string") {
+            observer?.listening?.({ path: address }, true);
+          } else if (address !== null) {
+            const bound = { isTls: this instanceof https.Server, host: address.address, port: address.port };
+            ports.announce(binding?.named, bound);
+            observer?.listening?.(bound, true);
+          }
+          return dispatch();
+        }
+        case "request": {
+          const received = observer && receivedOf(request);
+          const recording = recordRequest(parts, request, response);
+          return (received && observer?.received(recording, received) === false) || recorder.run(recording, dispatch);
+        }
+        case "upgrade": {
+          const name = `WS ${pathOf(request)}`;
+          emitWithin(recorder, request.socket, () => recorder.begin("websocket", name));
+          return recorder.run(recorder.begin("websocket", name), dispatch);
+        }
+        default:
+          return dispatch();
       }
-      case "request": {
-        const received = observer && receivedOf(request);
-        const recording = recordRequest(parts, request, response);
-        return (received && observer?.received(recording, received) === false) || recorder.run(recording, dispatch);
-      }
-      case "upgrade": {
-        const name = `WS ${pathOf(request)}`;
-        emitWithin(recorder, request.socket, () => recorder.begin("websocket", name));
-        return recorder.run(recorder.begin("websocket", name), dispatch);
-      }
-      default:
-        return dispatch();
-    }
+    },
   });
 }
 
@@ -100,9 +106,9 @@ function receivedOf(request: IncomingMessage): ReceivedRequest {
 /** For events that come from a socket, outside any request's async context. */
 function emitWithin(recorder: RequestRecorder, emitter: EventEmitter, recordingOf: () => RecordedRequest): void {
   const { emit } = emitter;
-  replaceProperty(emitter, "emit", (...given: unknown[]) =>
-    recorder.run(recordingOf(), () => Reflect.apply(emit, emitter, given)),
-  );
+  replaceProperties(emitter, {
+    emit: (...given: unknown[]) => recorder.run(recordingOf(), () => Reflect.apply(emit, emitter, given)),
+  });
 }
 
 function recordRequest(
@@ -130,15 +136,17 @@ function recordRequest(
   });
   // Every way to send the headers goes through writeHead().
   const { writeHead } = response;
-  replaceProperty(response, "writeHead", (...parameters: unknown[]) => {
-    const timing = response.headersSent ? undefined : recording.timing.header();
-    const result = Reflect.apply(writeHead, response, timing ? withTiming(response, parameters, timing) : parameters);
-    const given = Object.entries(Object(parameters.at(-1))).flat(2);
-    if ([response.getHeader("content-type"), ...given].some((text) => String(text).startsWith("text/event-stream"))) {
-      recorder.continueAsStream(recording, response.statusCode);
-    }
-    observer?.responded?.(recording);
-    return result;
+  replaceProperties(response, {
+    writeHead: (...parameters: unknown[]) => {
+      const timing = response.headersSent ? undefined : recording.timing.header();
+      const result = Reflect.apply(writeHead, response, timing ? withTiming(response, parameters, timing) : parameters);
+      const given = Object.entries(Object(parameters.at(-1))).flat(2);
+      if ([response.getHeader("content-type"), ...given].some((text) => String(text).startsWith("text/event-stream"))) {
+        recorder.continueAsStream(recording, response.statusCode);
+      }
+      observer?.responded?.(recording);
+      return result;
+    },
   });
   return recording;
 }

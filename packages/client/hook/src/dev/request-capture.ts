@@ -1,8 +1,10 @@
 // Captures what a replay needs: each HTTP request that makes KV calls, its outbound fetches, and the data.
+
 import { bytesToHex } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
+import { replaceProperties } from "../host/replace-properties.ts";
 import { CapturedBody } from "./captured-body.ts";
-import { programName, replaceProperty } from "./deno-api.ts";
+import { programName } from "./deno-api.ts";
 import type { HttpObserver, ReceivedRequest } from "./hook-parts.ts";
 import { type FetchTarget, interceptFetch } from "./intercept-fetch.ts";
 import { RECORDED_FETCHES_MAX, REPORTED_ENTRIES_MAX } from "./limits.ts";
@@ -111,7 +113,7 @@ function copyWhenRead(response: Response, body: CapturedBody, onCopied: () => vo
       startCopy();
       return Reflect.get(response, name);
     };
-    const set = (value: unknown): void => replaceProperty(response, name, value);
+    const set = (value: unknown): void => replaceProperties(response, { [name]: value });
     Object.defineProperty(response, name, { get, set, configurable: true });
   }
 }

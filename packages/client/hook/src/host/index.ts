@@ -1,15 +1,16 @@
 // The host of an application's code, which every tool uses: its stores, clocks, random values and real work.
 export { ApplicationTimers, type Timer } from "./application-timers.ts";
-export { type ApplicationRandom, hostEnvironment } from "./environment.ts";
+export { type ApplicationRandom, hostApplication, type VirtualEnvironment } from "./host-application.ts";
+export { FETCH_WAIT_MS_MAX } from "./limits.ts";
 export { replaceNodeClocks } from "./node-clocks.ts";
 export type { RealWork, RealWorkTracker } from "./real-work.ts";
 export type { ApplicationClock } from "./replace-clocks.ts";
 export { interceptCalls, replaceProperties } from "./replace-properties.ts";
 export {
+  beginRouting,
   databaseOf,
   HANDLE_ROUTER,
   installRoutedOpenKv,
-  interceptOpenKv,
   ROUTED_STORES,
   routedStores,
 } from "./routed-stores.ts";

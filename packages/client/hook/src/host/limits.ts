@@ -8,3 +8,9 @@ export const TIMER_DELAY_MS_MAX = 2 ** 31 - 1;
 
 /** A chunk of a file's stream, as in Deno. */
 export const FILE_CHUNK_BYTES = 64 * 1024;
+
+/**
+ * Real time for which a test or a search waits for a `fetch`. Its server may be a mock that never answers, to test a timeout, and
+ * test runners give up after 5 s.
+ */
+export const FETCH_WAIT_MS_MAX = 2_000;

@@ -11,12 +11,17 @@ export interface RealWork {
   readonly name: string;
   /** `fetch` waits for another program, whose time a user would notice. `local` uses a file or another resource of this machine. */
   readonly kind: "computation" | "local" | "fetch";
+  /** Of a `fetch`: settles the result without waiting for the body, which may have no end. */
+  readonly release?: () => void;
 }
 
 export interface RealWorkTracker {
   /** Runs `work` with the real clock, and without tracking what the runtime calls in turn. */
   outside<T>(work: () => T): T;
-  /** @returns a promise with the result of `result` */
+  /**
+   * No timeout may overtake the work. A tool may stop waiting for a `fetch`, whose server may need virtual time, by `work.release`.
+   * @returns a promise with the result of `result`
+   */
   track<T>(work: RealWork, result: Promise<T>): Promise<T>;
   /** The caller has started work whose end is unknown, such as a message to a socket. */
   noteUntracked?(name: string): void;
@@ -238,13 +243,19 @@ function interceptStreams(intercept: Track): void {
 function interceptFetch(intercept: Track): void {
   intercept(globalThis, "fetch", (tracker, { values: [target], real }) => {
     const isRemote = /^https?:/i.test(target instanceof Request ? target.url : String(target));
+    const released = Promise.withResolvers<void>();
     const receive = async (): Promise<Response> => {
       const response = (await real()) as Response;
-      // The application gets the error when it reads the body.
-      await Promise.allSettled([response.clone().arrayBuffer()]);
+      const copy = response.clone().body?.getReader();
+      // That ends the loop. The application gets the errors of a body when it reads it.
+      released.promise.then(() => copy?.cancel()).catch(() => {});
+      while ((await copy?.read().catch(() => undefined))?.done === false) {}
       return response;
     };
-    return tracker.track({ name: "fetch", kind: isRemote ? "fetch" : "local" }, tracker.outside(receive));
+    const work: RealWork = isRemote
+      ? { name: "fetch", kind: "fetch", release: released.resolve }
+      : { name: "fetch", kind: "local" };
+    return tracker.track(work, tracker.outside(receive));
   });
 }
 

@@ -2,7 +2,7 @@
 
 const RESTORERS = new WeakMap<AbortSignal, (() => unknown)[]>();
 
-/** Sets properties of `target` and restores them when `signal` is aborted. */
+/** Sets properties of `target`, even accessors, which many of Deno's are, and restores them when `signal` is aborted. */
 export function replaceProperties(
   target: object,
   values: Readonly<Record<string, unknown>>,

@@ -35,13 +35,12 @@ export function installRoutedOpenKv(): void {
 }
 
 /**
- * Takes over the application's stores until `routing` is aborted, which the next call does.
+ * Takes over the handles of ROUTED_STORES until `routing` is aborted, which the next call does.
  * @returns a function that sets where the handles' calls go
  */
-export function interceptOpenKv(routing: AbortController): (route: Route) => void {
+export function beginRouting(routing: AbortController): (route: Route) => void {
   current?.abort();
   current = routing;
-  hostStores(ROUTED_STORES, routing.signal);
   if (NativeKv !== undefined && NativeKv !== DenoKv) {
     replaceProperties(
       NativeKv.prototype,

@@ -1,8 +1,10 @@
 // Keeps a replayed application from affecting anything outside itself, and its test runner from stopping it.
+
 import childProcess, { ChildProcess } from "node:child_process";
 import { Socket as DatagramSocket } from "node:dgram";
 import { Socket } from "node:net";
-import { deno, mapArguments, replaceProperty } from "../dev/deno-api.ts";
+import { deno, mapArguments } from "../dev/deno-api.ts";
+import { replaceProperties } from "../host/replace-properties.ts";
 
 export interface IsolationParts {
   /** Whether the address belongs to the application's servers, or to kvorum. */
@@ -17,8 +19,10 @@ const NEXT_WORKER = /[\\/]\.next[\\/]/;
 
 export function isolate(parts: IsolationParts): void {
   refuseNodeConnections(parts);
-  replaceProperty(DatagramSocket.prototype, "send", () => {
-    throw parts.refuse("a UDP message");
+  replaceProperties(DatagramSocket.prototype, {
+    send: () => {
+      throw parts.refuse("a UDP message");
+    },
   });
   const refuseProgram = (file: unknown): void => {
     // Node and Deno load this hook too. A framework starts its compiler on demand.
@@ -70,17 +74,21 @@ function refuseNodeConnections({ isOwn, refuse }: IsolationParts): void {
 function refuseDenoConnections(namespace: object, { isOwn, refuse }: IsolationParts): void {
   for (const name of ["connect", "connectTls", "connectQuic"].filter((it) => it in namespace)) {
     const native = Reflect.get(namespace, name);
-    replaceProperty(namespace, name, async (options: { hostname?: string; port?: number; path?: string }) => {
-      const { hostname = "127.0.0.1", port, path } = options;
-      if (path !== undefined || !isOwn(hostname, Number(port))) {
-        throw refuse(`a connection to ${path ?? `${hostname}:${port}`}`);
-      }
-      return await native(options);
+    replaceProperties(namespace, {
+      [name]: async (options: { hostname?: string; port?: number; path?: string }) => {
+        const { hostname = "127.0.0.1", port, path } = options;
+        if (path !== undefined || !isOwn(hostname, Number(port))) {
+          throw refuse(`a connection to ${path ?? `${hostname}:${port}`}`);
+        }
+        return await native(options);
+      },
     });
   }
   if ("listenDatagram" in namespace) {
-    replaceProperty(namespace, "listenDatagram", () => {
-      throw refuse("a UDP socket");
+    replaceProperties(namespace, {
+      listenDatagram: () => {
+        throw refuse("a UDP socket");
+      },
     });
   }
   for (const name of ["WebSocket", "WebSocketStream", "EventSource", "WebTransport"].filter((it) => it in globalThis)) {
@@ -97,9 +105,9 @@ function refuseDenoConnections(namespace: object, { isOwn, refuse }: IsolationPa
 /** The command may include tests. Their requests get no response, and when they give up they would stop the server. */
 function disableKilling(): void {
   mapArguments(process, "kill", ([pid, signal]) => [pid, pid === process.pid ? signal : 0]);
-  replaceProperty(ChildProcess.prototype, "kill", () => true);
+  replaceProperties(ChildProcess.prototype, { kill: () => true });
   if (deno !== undefined) {
-    replaceProperty(Reflect.get(deno, "ChildProcess").prototype, "kill", () => {});
+    replaceProperties(Reflect.get(deno, "ChildProcess").prototype, { kill: () => {} });
   }
 }
 

@@ -3,12 +3,15 @@ import { KvorumError } from "@kvorum/base";
 import {
   type ApplicationClock,
   ApplicationTimers,
+  beginRouting,
+  FETCH_WAIT_MS_MAX,
   HANDLE_ROUTER,
-  hostEnvironment,
-  interceptOpenKv,
+  hostApplication,
   type RealWorkTracker,
+  ROUTED_STORES,
   type Route,
   type Timer,
+  type VirtualEnvironment,
 } from "@kvorum/hook/host";
 import { realTime } from "@kvorum/runtime";
 import type { EmulatedCluster } from "../simulated/emulated-cluster.ts";
@@ -52,17 +55,30 @@ export function routeOpenKv(
     return route;
   };
   cluster.closing.addEventListener("abort", () => routing.abort(), { signal: ended });
-  interceptOpenKv(routing)(routeTo(region));
-  if (virtualTime) {
-    hostOnClusterTime(cluster, ended);
-  }
+  beginRouting(routing)(routeTo(region));
+  hostApplication({ stores: ROUTED_STORES, environment: virtualTime ? onClusterTime(cluster, ended) : null }, ended);
   return { inRegion: (name, work) => HANDLE_ROUTER.run(routeTo(name), work), [Symbol.dispose]: () => routing.abort() };
 }
 
-/** Time does not wait for `fetch`: a test may call its own server, whose handler needs the cluster. */
-function hostOnClusterTime(cluster: EmulatedCluster, ended: AbortSignal): void {
+/** During a `fetch` only the caller's timers wait, since a test may call its own server, whose handler needs the cluster. */
+function onClusterTime(cluster: EmulatedCluster, ended: AbortSignal): VirtualEnvironment {
   const clock = createClusterClock(cluster, ended);
   let isOutside = false;
+  let hasFetchStalled = false;
+  const awaitFetch = async <T>(result: Promise<T>, release: () => void): Promise<T> => {
+    const resumeTimers = clock.holdTimers();
+    const giveUp = realTime.setTimeout(() => {
+      hasFetchStalled = true;
+      resumeTimers();
+      release();
+    }, FETCH_WAIT_MS_MAX);
+    try {
+      return await result;
+    } finally {
+      realTime.clearTimeout(giveUp);
+      resumeTimers();
+    }
+  };
   const tracker: RealWorkTracker = {
     outside: (work) => {
       isOutside = true;
@@ -72,16 +88,19 @@ function hostOnClusterTime(cluster: EmulatedCluster, ended: AbortSignal): void {
         isOutside = false;
       }
     },
-    track: (_, result) => cluster.suspendDuring(result),
+    track: ({ release }, result) =>
+      release === undefined ? cluster.suspendDuring(result) : awaitFetch(result, release),
   };
-  hostEnvironment(
-    {
-      findClock: () => (isOutside ? undefined : clock),
-      findRandom: () => undefined,
-      findRealWork: (kind) => (isOutside || ended.aborted || kind === "fetch" ? undefined : tracker),
-    },
-    ended,
-  );
+  return {
+    findClock: () => (isOutside ? undefined : clock),
+    findRandom: () => undefined,
+    findRealWork: (kind) => (isOutside || ended.aborted || (kind === "fetch" && hasFetchStalled) ? undefined : tracker),
+  };
+}
+
+interface ClusterClock extends ApplicationClock {
+  /** Time does not skip to the timers that exist at the end of this tick. @returns a function that ends the hold */
+  holdTimers(): () => void;
 }
 
 /**
@@ -90,15 +109,17 @@ function hostOnClusterTime(cluster: EmulatedCluster, ended: AbortSignal): void {
  * fire every timeout while the application waits for a socket.
  * @param ended cancels the pending timers
  */
-function createClusterClock(cluster: EmulatedCluster, ended: AbortSignal): ApplicationClock {
+function createClusterClock(cluster: EmulatedCluster, ended: AbortSignal): ClusterClock {
   const dueAtMs = new Map<Timer, number>();
+  const holds = new Set<Set<Timer>>();
   let skipTimer: NodeJS.Timeout | undefined;
   const scheduleSkip = (): void => {
     realTime.clearTimeout(skipTimer);
     const { nowMs } = cluster;
     let nextAtMs = Number.POSITIVE_INFINITY;
     for (const [timer, atMs] of dueAtMs) {
-      nextAtMs = timer.hasRef() ? Math.min(nextAtMs, atMs) : nextAtMs;
+      const isAwaited = timer.hasRef() && ![...holds].some((held) => held.has(timer));
+      nextAtMs = isAwaited ? Math.min(nextAtMs, atMs) : nextAtMs;
     }
     if (Number.isFinite(nextAtMs) && !ended.aborted) {
       const skip = (): void => (cluster.nowMs === nowMs ? void cluster.sleepUntil(nextAtMs, ended) : scheduleSkip());
@@ -119,6 +140,20 @@ function createClusterClock(cluster: EmulatedCluster, ended: AbortSignal): Appli
       timers.clear(Number(timer));
     }
   });
+  const holdTimers = (): (() => void) => {
+    const held = new Set<Timer>();
+    const addTimers = (): void => {
+      for (const timer of dueAtMs.keys()) {
+        held.add(timer);
+      }
+      scheduleSkip();
+    };
+    holds.add(held);
+    addTimers();
+    // A timeout is often set after the request has started.
+    realTime.setImmediate(addTimers);
+    return () => void (holds.delete(held) && scheduleSkip());
+  };
   const offsetMs = performance.now() - cluster.nowMs;
-  return { timers, wallNowMs: () => cluster.wallNowMs, nowMs: () => cluster.nowMs + offsetMs };
+  return { timers, holdTimers, wallNowMs: () => cluster.wallNowMs, nowMs: () => cluster.nowMs + offsetMs };
 }

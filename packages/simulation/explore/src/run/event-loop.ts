@@ -1,9 +1,10 @@
 // Waits until the application has reacted to a step, including its real asynchronous work.
 //
-// Known work (computation, files, world.step) is tracked, and completes in the order in which it began. Other work, such as a socket or
+// Known work (computation, files, fetch, world.step) is tracked, and completes in the order in which it began. Other work, such as a socket or
 // a worker, looks like an actor that is blocked on another one. It is recognised when the actor continues without any step having
 // caused that. The position is remembered, the run is repeated, and from then on the scheduler waits there.
 // An HTTP request does such work at most positions, so in a replay the scheduler waits unless it has learned not to.
+import { FETCH_WAIT_MS_MAX } from "@kvorum/hook/host";
 import { realTime } from "@kvorum/runtime";
 import { IMMEDIATES_PER_BATCH, LATE_WAIT_MS_MIN, STUCK_AGAIN_AFTER_MS } from "../limits.ts";
 import type { Actor } from "./actor.ts";
@@ -14,6 +15,8 @@ export interface RealWaits {
   /** By actor position. False: waiting there timed out once. */
   readonly positions: Map<string, boolean>;
   hasDeadlocked: boolean;
+  /** A `fetch` got no response in time. Later ones count as unknown work, since every run would wait again. */
+  hasFetchStalled?: boolean;
   /** How long an actor that has responded may do real work before its next call. Absent: only where it was seen to. */
   readonly lateWaitMs?: number | undefined;
   /** The longest such work that was seen. Absent: there was none. */
@@ -23,6 +26,8 @@ export interface RealWaits {
 interface TrackedWork {
   isDone: boolean;
   readonly deliver: () => void;
+  /** Of a `fetch`. */
+  readonly release: (() => void) | undefined;
 }
 
 const RESOLVED = Promise.resolve();
@@ -73,7 +78,8 @@ export class EventLoop {
 
   /** Call when an actor does something that the scheduler can see. */
   onProgress(actor: Actor, event: string): void {
-    const isUncaused = !this.#isReacting && actor.pending === 0 && actor.role !== "module" && actor.role !== "atomic";
+    const wasReacting = this.#isReacting;
+    const isUncaused = !wasReacting && actor.pending === 0 && actor.role !== "module" && actor.role !== "atomic";
     if (isUncaused && !this.#waits.positions.has(actor.waitPosition) && !this.#isWaitExpected(actor)) {
       this.#waits.positions.set(actor.waitPosition, true);
       this.hasLearned = true;
@@ -87,6 +93,10 @@ export class EventLoop {
     }
     if (isUncaused) {
       this.#beginReaction();
+    }
+    // A server in this process may be handling a `fetch`, and then needs the scheduler.
+    for (const work of wasReacting ? [] : this.#tracked) {
+      work.isDone ||= work.release !== undefined;
     }
     actor.record(event);
     this.#wake?.();
@@ -103,9 +113,11 @@ export class EventLoop {
     this.#wake?.();
   }
 
-  track<T>(work: Promise<T>): Promise<T> {
+  /** @param release of a `fetch`: called when the scheduler no longer waits for it */
+  track<T>(work: Promise<T>, release?: () => void): Promise<T> {
     return new Promise((resolve) => {
-      const entry: TrackedWork = { isDone: false, deliver: () => resolve(work) };
+      const isDone = release !== undefined && this.#waits.hasFetchStalled === true;
+      const entry: TrackedWork = { isDone, release, deliver: () => resolve(work) };
       const onDone = (): void => {
         entry.isDone = true;
         this.#wake?.();
@@ -122,11 +134,16 @@ export class EventLoop {
       this.#beginReaction();
       await new Promise<void>(this.#awaitImmediate);
       this.#isReacting = true; // the next step follows at once
-      const work = this.#tracked.shift();
+      const [work] = this.#tracked;
       if (work !== undefined) {
-        if (!(await this.#waitUntil(() => work.isDone, stuckAfterMs))) {
+        const isFetch = work.release !== undefined;
+        const isDone = await this.#waitUntil(() => work.isDone, isFetch ? FETCH_WAIT_MS_MAX : stuckAfterMs);
+        this.#tracked.shift();
+        if (!isDone && !isFetch) {
           return false;
         }
+        this.#waits.hasFetchStalled ||= !isDone;
+        work.release?.();
         work.deliver();
         continue;
       }

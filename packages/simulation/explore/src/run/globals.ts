@@ -4,9 +4,10 @@ import {
   type ApplicationClock,
   type ApplicationRandom,
   ApplicationTimers,
-  hostEnvironment,
+  hostApplication,
   type RealWork,
   type RealWorkTracker,
+  ROUTED_STORES,
   replaceNodeClocks,
 } from "@kvorum/hook/host";
 import { realTime } from "@kvorum/runtime";
@@ -26,8 +27,8 @@ export function prepareGlobals(): void {
   replaceNodeClocks(findClock);
 }
 
-export function replaceGlobals(ended: AbortSignal): void {
-  hostEnvironment({ findClock, findRandom, findRealWork }, ended);
+export function hostActors(ended: AbortSignal): void {
+  hostApplication({ stores: ROUTED_STORES, environment: { findClock, findRandom, findRealWork } }, ended);
   prepareGlobals();
 }
 
@@ -51,25 +52,20 @@ function findRandom(): ApplicationRandom | undefined {
   };
 }
 
-/**
- * The server that a `fetch` waits for may be an actor's, which needs the scheduler. In a replay a framework reads files to compile a
- * route, and only at its first request.
- */
+/** A replay answers `fetch` from its recording. Its framework reads files to compile a route, and only at the first request. */
 function findRealWork(kind: RealWork["kind"]): RealWorkTracker | undefined {
   const caller = findCaller();
-  if (
-    caller === undefined ||
-    caller.run.isOver ||
-    kind === "fetch" ||
-    (kind === "local" && caller.run.options.isReplay)
-  ) {
+  if (caller === undefined || caller.run.isOver) {
+    return undefined;
+  }
+  if (caller.run.options.isReplay && (kind === "fetch" || (kind === "local" && !isCalledByApplication()))) {
     return undefined;
   }
   return {
     outside: (work) => context.run(undefined, work),
-    track: (_, result) => {
+    track: ({ release }, result) => {
       caller.run.eventLoop.onProgress(caller.actor, "crypto");
-      return caller.run.eventLoop.track(result);
+      return caller.run.eventLoop.track(result, release);
     },
   };
 }

@@ -1,14 +1,14 @@
 // Connects an application to one run after another. Globals and Deno.openKv() are shared, so searches are serialized.
 import process from "node:process";
 import { KvorumError, parseClientId } from "@kvorum/base";
-import { interceptOpenKv } from "@kvorum/hook/host";
+import { beginRouting } from "@kvorum/hook/host";
 import { Kv, type KvCall, type KvObserver, type KvParts, QUEUE_KEEP_MS, type Submitter } from "@kvorum/sdk";
 import { RUN_ATTEMPTS_MAX } from "../limits.ts";
 import type { Snapshot } from "../model/log.ts";
 import { SnapshotCache } from "../model/snapshot-cache.ts";
 import { LEADER } from "../model/store.ts";
 import { CLOSED } from "./gateway.ts";
-import { replaceGlobals } from "./globals.ts";
+import { hostActors } from "./globals.ts";
 import { context, Run, type RunOptions } from "./run.ts";
 import type { Chooser, Trace } from "./trace.ts";
 
@@ -38,8 +38,8 @@ export async function withRunner<T>(work: (execute: Execute) => Promise<T>): Pro
   const search = previousSearch.then(async () => {
     const ended = new AbortController();
     try {
-      const setRoute = interceptOpenKv(ended);
-      replaceGlobals(ended.signal);
+      const setRoute = beginRouting(ended);
+      hostActors(ended.signal);
       const cache = new SnapshotCache<Snapshot>();
       return await context.run(undefined, () => work((body, options) => execute(body, options, setRoute, cache)));
     } finally {
@@ -101,7 +101,7 @@ async function execute(
     hasLateWork,
     randomVariant,
   }: Parameters<Execute>[1],
-  setRoute: ReturnType<typeof interceptOpenKv>,
+  setRoute: ReturnType<typeof beginRouting>,
   cache: SnapshotCache<Snapshot>,
 ): Promise<Trace> {
   for (let attempt = 1; ; attempt++) {

@@ -6,12 +6,12 @@ import type { Cluster } from "@kvorum/cluster";
 import {
   type ApplicationRandom,
   databaseOf,
-  hostEnvironment,
-  hostStores,
+  hostApplication,
   replaceNodeClocks,
   replaceProperties,
   routedStores,
   type Store,
+  type VirtualEnvironment,
 } from "@kvorum/hook/host";
 import { isApplicationSite } from "@kvorum/sdk";
 import { ApplicationStores } from "./application-stores.ts";
@@ -36,6 +36,12 @@ const STORES: ReturnType<typeof routedStores> = {
   ...routedStores(databaseFor),
   // A script may open an address on purpose, while an application's address is that of its real cluster.
   takes: (entry) => (entry === "address" ? scriptContext.getStore()?.copy : scriptContext.getStore()) !== undefined,
+};
+
+const ENVIRONMENT: VirtualEnvironment = {
+  findClock: () => findEnvironment()?.clock,
+  findRandom: () => findEnvironment()?.random,
+  findRealWork: () => findEnvironment()?.waits,
 };
 
 /** The script states its seed, so its import cannot depend on it. */
@@ -133,7 +139,8 @@ export class ScriptHost implements ScriptEnvironment {
 /** Call it before the user's modules are imported, since they may keep references to the globals. Other code sees no change. */
 export function prepareProcess(): void {
   registerModuleHooks();
-  hostStores(STORES);
+  const environment = isPatched ? null : ENVIRONMENT;
+  hostApplication({ stores: STORES, environment }, new AbortController().signal);
   // Deno has this function only with a flag. Its promise resolves at once, so that awaiting it does not stop an import.
   const cron = (...parameters: unknown[]): Promise<void> => Promise.resolve(findEnvironment()?.addCronJob(parameters));
   replaceProperties(Reflect.get(globalThis, "Deno"), { cron });
@@ -141,12 +148,7 @@ export function prepareProcess(): void {
     return;
   }
   isPatched = true;
-  const findClock = (): ScriptEnvironment["clock"] => findEnvironment()?.clock;
-  hostEnvironment(
-    { findClock, findRandom: () => findEnvironment()?.random, findRealWork: () => findEnvironment()?.waits },
-    new AbortController().signal,
-  );
-  replaceNodeClocks(findClock);
+  replaceNodeClocks(ENVIRONMENT.findClock);
   patchProcess(reportUncaught);
   syncBuiltinESMExports();
 }

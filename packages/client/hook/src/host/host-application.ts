@@ -1,4 +1,4 @@
-// Gives an application the clock and the random values of the tool that runs it, and tells the tool about its real work.
+// Gives an application the stores, the clock and the random values of the tool that runs it, and tells the tool about its real work.
 // Other code, such as a test runner's, keeps the real ones.
 import nodeCrypto, { randomUUID } from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
@@ -6,6 +6,7 @@ import type { Prng } from "@kvorum/base";
 import { type FindTracker, interceptRealWork } from "./real-work.ts";
 import { type ApplicationClock, replaceClocks } from "./replace-clocks.ts";
 import { interceptCalls } from "./replace-properties.ts";
+import { hostStores, type StoreHost } from "./stores.ts";
 
 export interface ApplicationRandom {
   /** For Math.random(). */
@@ -14,10 +15,17 @@ export interface ApplicationRandom {
   streamFor(purpose: "uuid" | "bytes"): Prng;
 }
 
+interface ApplicationHost {
+  readonly stores: StoreHost;
+  /** Null: the application keeps the real clock and random values. */
+  readonly environment: VirtualEnvironment | null;
+}
+
 /** Each function is about the calling code, and returns undefined if that keeps what it had before. */
-interface Environment {
+export interface VirtualEnvironment {
   readonly findClock: () => ApplicationClock | undefined;
   readonly findRandom: () => ApplicationRandom | undefined;
+  /** Without a tracker, the timeouts of a virtual clock would overtake real work. */
   readonly findRealWork: FindTracker;
 }
 
@@ -25,7 +33,12 @@ interface Environment {
 const finders = new WeakMap<object, unknown>();
 
 /** @param ended restores the globals */
-export function hostEnvironment({ findClock, findRandom, findRealWork }: Environment, ended: AbortSignal): void {
+export function hostApplication({ stores, environment }: ApplicationHost, ended: AbortSignal): void {
+  hostStores(stores, ended);
+  if (environment === null) {
+    return;
+  }
+  const { findClock, findRandom, findRealWork } = environment;
   replaceClocks(findClock, ended);
   replaceRandom(findRandom, ended);
   interceptRealWork(findRealWork, ended);
