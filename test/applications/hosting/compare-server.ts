@@ -33,7 +33,11 @@ export function serverSeeds(usual: string): readonly number[] {
 }
 
 /** @param packages a node_modules directory with the server's framework */
-export async function compareWithRealServer(server: GeneratedServer, packages: string): Promise<void> {
+export async function compareWithRealServer(
+  server: GeneratedServer,
+  packages: string,
+  program = PROGRAM,
+): Promise<void> {
   const [port = 0] = await findFreePorts([20_000 + (process.pid % 10_000)], "127.0.0.1");
   const names = ["@deno/kv", "hono", "@hono/node-server", "@oakserver/oak", "express", "fastify"];
   using project = new Project({
@@ -45,7 +49,7 @@ export async function compareWithRealServer(server: GeneratedServer, packages: s
   symlinkSync(packages, join(project.directory, "node_modules"));
   const real = await visitRealServer(project, server, port);
   const words = ["run", "load.mjs", "--on", "sim", "--strict", "--json"];
-  const { stdout, stderr, exitCode } = await project.run(["node", PROGRAM, ...words]);
+  const { stdout, stderr, exitCode } = await project.run(["node", program, ...words]);
   expect(stdout, stderr).toMatch(/^\{"(?!error)/);
   const report: Report = JSON.parse(stdout);
   const logged = [...stderr.matchAll(/^= (.*)/gm)].map(([, json = ""]) => JSON.parse(json));
@@ -71,7 +75,9 @@ export async function compareWithRealServer(server: GeneratedServer, packages: s
   expect(exitCode, failures.join("\n")).toBe(passes ? 0 : 1);
 }
 
-async function visitRealServer(project: Project, { runtime, kind, paths }: GeneratedServer, port: number) {
+async function visitRealServer(project: Project, server: GeneratedServer, port: number) {
+  const { runtime, kind, paths } = server;
+  const redirect = server.followsRedirects ? "follow" : "manual";
   const url = `http://127.0.0.1:${port}`;
   const serve = ["serve", "--host", "127.0.0.1", "--port", String(port)];
   const command = runtime === "node" ? ["node"] : ["deno", ...(kind === "default export" ? serve : ["run"]), "-A"];
@@ -87,7 +93,7 @@ async function visitRealServer(project: Project, { runtime, kind, paths }: Gener
   let child = await start();
   const routes = [];
   for (const path of paths) {
-    const seen = await see(fetch(url + path, { method: "POST", body: "a note", headers }));
+    const seen = await see(fetch(url + path, { method: "POST", body: "a note", headers, redirect }));
     // The last route starts the job, which may end the process after the response.
     const hasExited = path !== paths.at(-1) && (await jobState()) === "exited";
     routes.push({ seen, hasExited });
@@ -101,12 +107,13 @@ async function visitRealServer(project: Project, { runtime, kind, paths }: Gener
   return { routes, job };
 }
 
-function scriptOf({ paths }: GeneratedServer, port: number): string {
+function scriptOf({ paths, followsRedirects }: GeneratedServer, port: number): string {
   return `import assert from "node:assert"; import { defineScenario } from "kvorum/scenario";
     ${see}
     const url = "http://127.0.0.1:${port}";
+    const init = { method: "POST", body: "a note" };
     const visit = (path) => async (_, { app }) => {
-      const seen = await see(app.fetch(new Request(url + path, { method: "POST", body: "a note" })));
+      const seen = await see(app.fetch(...${followsRedirects ? "[url + path, init]" : "[new Request(url + path, init)]"}));
       console.error("= " + JSON.stringify({ path, seen }));
     };
     export const scenario = defineScenario({

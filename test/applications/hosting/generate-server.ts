@@ -6,7 +6,13 @@ import type { Runtime } from "./project.ts";
 const BEHAVIORS = "succeed redirect cookie unauthorized error nothing throw stream break reject exit".split(" ");
 const JOBS = ["succeed", "succeed", "succeed on a retry", "throw", "throw in a timer"];
 const STORES = ["", '"./shop.db"', '":memory:"'];
-const STARTS = ["await start();", "start();", "setTimeout(start, 50);", 'kv.get(["settings"]).then(start);'];
+const STARTS = [
+  "await start();",
+  "start();",
+  "setTimeout(start, 50);",
+  'kv.get(["settings"]).then(start);',
+  "if (import.meta.main) await start();",
+];
 
 /** Both adapters use `answer(method, path, body)`, which resolves to a status, headers and chunks, or to nothing. */
 const WEB_ADAPTER = `
@@ -114,6 +120,8 @@ export interface GeneratedServer {
   readonly kind: ServerKind;
   /** The route at index N commits N + 1 times. The last one starts the background job. */
   readonly paths: readonly string[];
+  /** Whether the script passes a URL and options to app.fetch. Otherwise it passes a lone Request. */
+  readonly followsRedirects: boolean;
   readonly source: string;
 }
 
@@ -138,7 +146,7 @@ export function generateServer(seed: number, kinds: readonly ServerKind[]): Gene
     ${start}`;
   const handlers = `${hasErrorHandler ? ", an error handler" : ""}${hasCrashHandler ? ", a crash handler" : ""}`;
   const title = `${kind} on ${runtime}, ${start} openKv(${store}), ${paths.join(" ")}, jobs ${job}${handlers}`;
-  return { title, runtime, kind, paths, source };
+  return { title, runtime, kind, paths, followsRedirects: pick([true, false]), source };
 }
 
 const ROUTES = `

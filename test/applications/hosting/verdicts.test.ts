@@ -152,3 +152,75 @@ test("the summary of several seeds has the exceptions of each", FULL, async () =
   const { summary } = await run({ "app.ts": "", "load.ts": load }, "--seeds", "1..2");
   expect(summary).toMatch(/seed 1: write failed at load\.ts:\d+: E0.*\n +seed 2: write failed/);
 });
+
+test("a lone Request gets its redirect, a URL without a port the last Deno.serve, and a page its own API", async () => {
+  const { report, problems } = await run({
+    ...DENO,
+    "app.ts": `const kv = await Deno.openKv();
+      Deno.serve({ hostname: "127.0.0.1", port: 9090 }, () => new Response("metrics"));
+      Deno.serve({ hostname: "127.0.0.1", port: 3000 }, async ({ url }) => {
+        await kv.set(["a"], 1);
+        if (url.endsWith("/login")) return new Response(null, { status: 303, headers: { location: "/", "set-cookie": "a=1" } });
+        return url.endsWith("/api") ? new Response("data", { status: 500 }) : new Response((await fetch(new URL("/api", url))).body);
+      });`,
+    "load.ts": script(`workloads: [work("visit", async (_, { app }) => {
+        assert.equal((await app.fetch(new Request("http://localhost/login"))).headers.get("set-cookie"), "a=1");
+        assert.equal(await (await app.fetch("http://localhost/login")).text(), "data");
+        assert.equal(await (await app.fetch("http://localhost:9090/")).text(), "metrics");
+      })]`),
+  });
+  expect(problems).toEqual([]);
+  expect(report.functions?.[0]).toMatchObject({ statuses: { 200: 8, 303: 4 }, commits: 16 });
+  expect(report.warnings?.join()).toContain("ports 9090 and 3000. Requests whose URL names no port went to 3000");
+});
+
+test.for([
+  ["Node", {}],
+  ["Deno", DENO],
+] as const)(
+  "on %s, a main module starts its server for a script that sends requests, and keeps its exports",
+  async ([, manifest]) => {
+    const files = {
+      ...manifest,
+      "app.ts": `import { createServer } from "node:http"; import "./seed.ts";
+      export enum Answer { Ok = "ok" }
+      if (import.meta.main) {
+        console.error("listening");
+        await new Promise(() => createServer((_, response) => response.end(Answer.Ok)).listen(1, "127.0.0.1"));
+      }
+      export default {};`,
+      "seed.ts": 'if (import.meta.main) throw new Error("not the main module");',
+    };
+    const play = 'async ({ app }) => assert.equal(await (await app.fetch("/")).text(), app.Answer.Ok)';
+    expect(await run({ ...files, "load.ts": script("", play) })).toMatchObject({ exitCode: 0 });
+    const { exitCode, stderr } = await run({
+      ...files,
+      "load.ts": script("", "async ({ app }) => assert(app.default)"),
+    });
+    expect([exitCode, stderr]).toEqual([0, expect.not.stringContaining("listening")]);
+  },
+);
+
+test("a module that awaits its Deno.listen loop has all its exports in a script that sends no requests", async () => {
+  const { exitCode, stderr } = await run({
+    ...DENO,
+    "app.ts": `for await (const socket of Deno.listen({ hostname: "127.0.0.1", port: 1 })) Deno.serveHttp(socket);
+      export const late = 1;`,
+    "load.ts": script("", "async ({ app }) => assert.equal(app.late, 1)"),
+  });
+  expect(exitCode, stderr).toBe(0);
+});
+
+test.for([
+  ["before", "", 0, "Node has no Deno.env, so Deno is tried"],
+  ["after", 'await kv.set(["a"], 1);', 2, "add a deno.json"],
+] as const)("a package needs Deno %s the first KV call", async ([, call, expected, message]) => {
+  const { exitCode, stderr } = await run({
+    "package.json": '{ "type": "module", "dependencies": { "settings": "*" } }',
+    "node_modules/settings/package.json": '{ "name": "settings", "type": "module", "main": "index.js" }',
+    "node_modules/settings/index.js": 'export const read = () => Deno.env.get("HOME");',
+    "app.ts": `import { read } from "settings"; const kv = await Deno.openKv(); ${call} read();`,
+    "load.ts": script(""),
+  });
+  expect([exitCode, stderr]).toEqual([expected, expect.stringContaining(message)]);
+});

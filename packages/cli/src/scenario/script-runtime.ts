@@ -1,5 +1,5 @@
 // Runs a command in the runtime of its script. The manifest or the sources choose it. The other one is tried only if the first
-// cannot load the modules, before it has evaluated the application.
+// cannot load the modules, or lacks an API of Deno that they use before their first KV call.
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -72,8 +72,12 @@ export async function runInScriptRuntime(context: CliContext, names: readonly st
       return;
     }
     failures.push({ ...attempt, runtime: runtime === "node" ? "Node" : "Deno" });
-    if (attempt.kind === "not_loaded" && attempt.details.wasEvaluated === true) {
+    if (attempt.kind === "not_loaded" && attempt.details.mayRetry !== true) {
       break;
+    }
+    if (attempt.kind === "not_loaded" && attempt.details.missing !== undefined && !isForDeno) {
+      const note = `Node has no ${attempt.details.missing}, so Deno is tried; to start there at once, add a deno.json with {}`;
+      stderr.write(`${errorPaint.warning(escapeControls(note))}\n`);
     }
   }
   const own = failures.find((failure) => failure.kind === "not_loaded");

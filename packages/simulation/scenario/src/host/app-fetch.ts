@@ -1,15 +1,17 @@
 // app.fetch: an HTTP client for the servers of one copy. It behaves like fetch(), but its connections are in memory.
 import { Buffer } from "node:buffer";
 import { mustExist } from "@kvorum/base";
-import { type Exchange, type MemoryServer, scriptContext } from "./context.ts";
+import { scriptContext } from "./context.ts";
+import type { Exchange, MemoryServer } from "./copy-servers.ts";
 import type { DescribedException } from "./describe-exception.ts";
 import { describeException } from "./describe-exception.ts";
 import { REDIRECTS_MAX } from "./limits.ts";
+import type { TaskRequests } from "./task-requests.ts";
 
 export interface Servers {
   /** @throws TypeError — there is none for this URL */
   connect(url: URL): Promise<MemoryServer>;
-  hasPort(url: URL): boolean;
+  isOwn(url: URL): boolean;
 }
 
 /** A request with its body in memory, so that a redirect can send it again. */
@@ -22,19 +24,33 @@ interface Message {
 
 const REDIRECT_STATUSES: readonly number[] = [301, 302, 303, 307, 308];
 export const BODILESS_STATUSES: readonly number[] = [204, 205, 304];
-const LOOPBACK_HOSTS: readonly string[] = ["localhost", "127.0.0.1", "[::1]"];
 
+/**
+ * A lone Request is how a server's handler is called, as with Hono's own `app.fetch`, so its redirect is the result. A script may
+ * need that response's cookie. The other forms follow redirects.
+ */
+export async function appFetch(servers: Servers, ...[input, init]: Parameters<typeof fetch>): Promise<Response> {
+  const { task, environment } = mustExist(scriptContext.getStore(), "the task that calls app.fetch");
+  const isLoneRequest = init === undefined && Object(input).redirect === "follow";
+  return await fetchFrom(
+    servers,
+    task.requests ?? environment.otherRequests,
+    input,
+    isLoneRequest ? { redirect: "manual" } : init,
+  );
+}
+
+/** @param requests records the result */
 export async function fetchFrom(
   servers: Servers,
-  input: Request | URL | string,
-  init?: RequestInit,
+  requests: TaskRequests,
+  ...[input, init]: Parameters<typeof fetch>
 ): Promise<Response> {
-  const { task, environment } = mustExist(scriptContext.getStore(), "the task that calls app.fetch");
   const request = new Request(typeof input === "string" ? new URL(input, "http://localhost") : input, init);
   const { signal, redirect } = request;
   let message = await messageOf(request);
   const name = `${message.method} ${message.url.pathname}`;
-  const sent = (task.requests ?? environment.otherRequests).begin(name, keyOf(message));
+  const sent = requests.begin(name, keyOf(message));
   for (let redirects = 0; ; redirects++) {
     const server = await servers.connect(message.url);
     signal.throwIfAborted();
@@ -133,8 +149,7 @@ function findRedirect(message: Message, { status, headers }: Response, servers: 
     return null;
   }
   const url = new URL(location.replace(/#.*/, ""), message.url);
-  const isOwnHost = url.hostname === message.url.hostname || LOOPBACK_HOSTS.includes(url.hostname);
-  if (url.host !== message.url.host && !(isOwnHost && servers.hasPort(url))) {
+  if (url.host !== message.url.host && !servers.isOwn(url)) {
     return null;
   }
   const becomesGet = status === 303 ? message.method !== "HEAD" : status < 303 && message.method === "POST";

@@ -1,12 +1,13 @@
 // One region's copy of a script's application. It starts inside the run, before the load.
-import { formatDuration, formatList, KvorumError } from "@kvorum/base";
+import { formatDuration, KvorumError } from "@kvorum/base";
 import type { ClusterClock } from "@kvorum/cluster";
 import { HANDLE_ROUTER, type Route } from "@kvorum/hook/host";
 import { realTime } from "@kvorum/runtime";
 import { LinkedAbortController } from "../linked-abort-controller.ts";
-import { fetchFrom, type Servers } from "./app-fetch.ts";
+import { appFetch, fetchFrom, type Servers } from "./app-fetch.ts";
 import type { BroadcastChannels } from "./broadcast-channels.ts";
-import type { Copy, MemoryServer } from "./context.ts";
+import { type Copy, outsideScript } from "./context.ts";
+import { CopyServers, type MemoryServer } from "./copy-servers.ts";
 import { serverOf } from "./deno-servers.ts";
 import { capturePlace } from "./describe-exception.ts";
 import {
@@ -17,9 +18,9 @@ import {
   SERVER_START_MS_MAX,
 } from "./limits.ts";
 import { loadFailure } from "./load-failure.ts";
-import { importCopy, importedFiles } from "./modules.ts";
 import type { ScriptHost } from "./script-host.ts";
 import type { Task } from "./task.ts";
+import { TaskRequests } from "./task-requests.ts";
 
 interface CopyParts {
   readonly region: string;
@@ -31,36 +32,33 @@ interface CopyParts {
   readonly task: Task;
 }
 
-/** For a server that asks for any free port. */
-const EPHEMERAL_PORT_MIN = 49_152;
 const NO_SERVER =
-  "app.fetch found no server: the application started none, and exports no fetch. Import the module that production starts, such as _fresh/server.js; import.meta.main is false there";
+  "app.fetch found no server: the application started none, and exports no fetch. Import the module that production starts, such as _fresh/server.js";
 
 export class ApplicationCopy implements Copy, Servers {
   readonly region: string;
+  readonly servers: CopyServers;
   query = "";
   /** What the script's `application` resolved to, with `fetch`. */
   exports: unknown = this.#withFetch(undefined);
   readonly #parts: CopyParts;
   readonly #task: Task;
-  /** By port. */
-  readonly #servers = new Map<number, MemoryServer>();
-  /** Aborted when a server listens, and then replaced. */
-  #listened = new AbortController();
-  #defaultExport: MemoryServer | undefined;
   #isStarting = true;
   /** What the start may be waiting for, and would wait for forever. */
   readonly #endless: (() => void)[] = [];
   #lastEndless: string | undefined;
   #callsInFlight = 0;
+  #hasCalled = false;
   #wasActive = false;
 
   constructor(parts: CopyParts) {
     this.region = parts.region;
     this.#parts = parts;
+    this.servers = new CopyServers((warning) => parts.host.warnings.add(warning));
     const calls: Task["calls"] = {
       started: () => {
         this.#callsInFlight += 1;
+        this.#hasCalled = true;
       },
       ended: (call) => {
         this.#callsInFlight -= 1;
@@ -70,37 +68,35 @@ export class ApplicationCopy implements Copy, Servers {
     this.#task = { ...parts.task, calls, isApplication: true };
   }
 
+  get getsRequests(): boolean {
+    return this.#parts.host.modules.sendsRequests;
+  }
+
   openChannel(name: string): EventTarget {
     return this.#parts.channels.open(name, this.region);
   }
 
-  listen(named: number, server: MemoryServer): { readonly port: number; readonly close: () => void } {
-    const port = named || Math.max(EPHEMERAL_PORT_MIN - 1, ...this.#servers.keys()) + 1;
-    this.#servers.set(port, server);
-    this.#listened.abort();
-    this.#listened = new AbortController();
-    return { port, close: () => void (this.#servers.get(port) === server && this.#servers.delete(port)) };
+  isOwn(url: URL): boolean {
+    return this.servers.isOwn(url);
   }
 
-  hasPort(url: URL): boolean {
-    return this.#servers.has(portOf(url));
-  }
-
-  /** The only server takes any URL. A server may start after its module has ended. */
+  /** A server may start after its module has ended. */
   async connect(url: URL): Promise<MemoryServer> {
     const { clock, host } = this.#parts;
-    if (this.#servers.size === 0 && this.#defaultExport === undefined) {
-      const waiting = AbortSignal.any([this.#listened.signal, this.#task.ended]);
+    if (!this.servers.isListening && this.servers.defaultExport === undefined) {
+      const waiting = AbortSignal.any([this.servers.listened, this.#task.ended]);
       await host.serve(() => clock.sleepUntil(clock.nowMs() + SERVER_START_MS_MAX, waiting));
     }
-    const [only = this.#defaultExport, other] = this.#servers.values();
-    const server = other === undefined ? only : this.#servers.get(portOf(url));
+    const server = this.servers.choose(url);
     if (server === undefined) {
-      const ports = formatList([...this.#servers.keys()].map(String));
-      const several = `app.fetch found no server on port ${portOf(url)}: the application listens on ${ports}; name one in the URL`;
-      throw new TypeError(other === undefined ? NO_SERVER : several);
+      throw new TypeError(NO_SERVER);
     }
     return server;
+  }
+
+  /** Only the caller sees the result, as with a request to another server. */
+  fetchOwn(...values: Parameters<typeof fetch>): Promise<Response> {
+    return fetchFrom(this, new TaskRequests(() => {}), ...values);
   }
 
   released(what: string): Promise<void> {
@@ -119,7 +115,7 @@ export class ApplicationCopy implements Copy, Servers {
     const started = new LinkedAbortController(task.ended);
     try {
       await host.waits?.resume();
-      await importCopy(async (query) => {
+      await host.modules.importCopy(load, async (query) => {
         this.query = query;
         const own = { ...route, listenerReleased: () => this.released("listenQueue") };
         const loading = HANDLE_ROUTER.run(own, () => host.run(this.#task, async () => await load(), this));
@@ -128,11 +124,15 @@ export class ApplicationCopy implements Copy, Servers {
           (exports) => this.#takeExports(exports),
           (thrown: unknown) => (this.#isStarting ? Promise.reject(thrown) : task.fail(thrown)),
         );
-        await Promise.race([loaded, this.#watchStart(started.signal)]);
+        const hasEnded = await Promise.race([loaded.then(() => true), this.#watchStart(started.signal)]);
+        if (!hasEnded && !task.ended.aborted) {
+          await this.#takeUnfinishedExports();
+        }
       });
     } catch (thrown) {
-      const hasStarted = host.stores.mainDatabase !== undefined || importedFiles.asApplication.size > 1;
-      throw loadFailure(`the application did not start in ${this.region}`, thrown, hasStarted);
+      const hasRun = host.stores.mainDatabase !== undefined || host.modules.importedFiles.asApplication.size > 1;
+      const progress = this.#hasCalled ? "called" : hasRun ? "evaluated" : "unknown";
+      throw loadFailure(`the application did not start in ${this.region}`, thrown, progress);
     } finally {
       this.#isStarting = false;
       started.abort();
@@ -140,11 +140,30 @@ export class ApplicationCopy implements Copy, Servers {
     }
   }
 
+  /** Those that the module has defined before the `await` of its server. */
+  async #takeUnfinishedExports(): Promise<void> {
+    const { clock, host } = this.#parts;
+    const finding = outsideScript(() => host.modules.findUnfinishedModule());
+    clock.suspendDuring?.(finding);
+    const namespace = (await finding) ?? {};
+    const exports = {};
+    for (const name of Reflect.ownKeys(namespace)) {
+      const get = (): unknown => Reflect.get(namespace, name);
+      try {
+        get();
+        Object.defineProperty(exports, name, { get, enumerable: true, configurable: true });
+      } catch {
+        // It is declared after the `await`.
+      }
+    }
+    this.#takeExports(exports);
+  }
+
   #takeExports(exports: unknown): void {
     const served = Object(exports).default;
     // That is what `deno serve` runs.
     if (typeof served?.fetch === "function") {
-      this.#defaultExport = serverOf((request, info) => served.fetch(request, info), null);
+      this.servers.defaultExport = serverOf((request, info) => served.fetch(request, info), null);
     }
     this.exports = this.#withFetch(exports);
   }
@@ -157,12 +176,12 @@ export class ApplicationCopy implements Copy, Servers {
     const fetch = (...values: Parameters<typeof globalThis.fetch>): unknown => {
       const [input, ...rest] = values;
       if (own.fetch === undefined) {
-        return fetchFrom(this, ...values);
+        return appFetch(this, ...values);
       }
       // An exported function of that name is a server's handler only if it is called like one.
       const server = serverOf((request, info) => own.fetch(request, ...(rest.length > 0 ? rest : [info])), null);
       return Object.prototype.toString.call(input) === "[object Request]"
-        ? fetchFrom({ connect: async () => server, hasPort: () => false }, input)
+        ? appFetch({ connect: async () => server, isOwn: () => false }, input, optionsIn(rest[0]))
         : own.fetch(...values);
     };
     // The methods of a class may use private fields, which a proxy lacks. A proxy cannot replace a frozen property.
@@ -189,7 +208,7 @@ export class ApplicationCopy implements Copy, Servers {
       await clock.sleepUntil(clock.nowMs() + COPY_IDLE_MS, started);
       await host.waits?.resume(this.#task);
       if (!started.aborted && !this.#wasActive && this.#callsInFlight === 0) {
-        servingIdleMs += this.#servers.size > 0 && this.#endless.length === 0 ? COPY_IDLE_MS : 0;
+        servingIdleMs += this.servers.isListening && this.#endless.length === 0 ? COPY_IDLE_MS : 0;
         this.#endless.pop()?.();
       }
       if (started.aborted || servingIdleMs >= COPY_SERVING_IDLE_MS) {
@@ -197,7 +216,7 @@ export class ApplicationCopy implements Copy, Servers {
       }
     }
     // Its timers may keep a copy from ever being idle.
-    if (this.#servers.size === 0) {
+    if (!this.servers.isListening) {
       const after = this.#lastEndless === undefined ? "" : `, after ${this.#lastEndless}`;
       throw new KvorumError(
         "invalid_config",
@@ -207,6 +226,8 @@ export class ApplicationCopy implements Copy, Servers {
   }
 }
 
-function portOf({ port, protocol }: URL): number {
-  return Number(port || (protocol === "https:" ? 443 : 80));
+/** The second argument of an exported `fetch` may be anything, such as Hono's `env`. */
+function optionsIn(second: unknown): RequestInit | undefined {
+  const { redirect } = Object(second);
+  return ["follow", "manual", "error"].includes(redirect) ? { redirect } : undefined;
 }

@@ -1,7 +1,7 @@
 // The async context of a script's code. It tells that code from the runner's, which keeps the real clock and the real stores.
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { ApplicationClock, ApplicationRandom, RealWorkTracker, Store } from "@kvorum/hook/host";
-import type { DescribedException } from "./describe-exception.ts";
+import type { CopyServers } from "./copy-servers.ts";
 import type { Task } from "./task.ts";
 import type { TaskRequests } from "./task-requests.ts";
 
@@ -20,6 +20,7 @@ export interface ScriptEnvironment {
   readonly waits: RealWorkTracker | undefined;
   /** Whether it imported the script. Otherwise a program passed its own functions to the runner. */
   readonly hasImported: boolean;
+  readonly modules: { isScriptLine(place: string | null): boolean };
   readonly stores: { open(store: Store, name: string, copy: Copy | undefined, isApplication: () => boolean): string };
   /** Those of the tasks that have none of their own, such as the play. */
   readonly otherRequests: TaskRequests;
@@ -32,25 +33,14 @@ export interface Copy {
   readonly region: string;
   /** The query in the URLs of its modules. */
   readonly query: string;
-  /** @param port 0: any. @returns the port that it got */
-  listen(port: number, server: MemoryServer): { readonly port: number; readonly close: () => void };
+  readonly servers: CopyServers;
+  /** Whether the script calls `app.fetch`. */
+  readonly getsRequests: boolean;
   /** For a promise that never resolves, such as a server's end. It resolves only if the start of the copy waits for it. */
   released(what: string): Promise<void>;
+  /** For the global `fetch` with the URL of one of its own servers. */
+  fetchOwn(...values: Parameters<typeof fetch>): Promise<Response>;
   openChannel(name: string): EventTarget;
-}
-
-/** A server of a copy. It rejects if the connection breaks before the response. */
-export type MemoryServer = (exchange: Exchange) => Promise<Response>;
-
-/** One request of app.fetch, as a server gets it. */
-export interface Exchange {
-  readonly request: Request;
-  /** The bytes of the request's body. */
-  readonly body: Uint8Array | null;
-  /** Resolves when the client has the whole response, or has left. */
-  readonly completed: Promise<void>;
-  /** For what the handler threw, if the server answers nevertheless. */
-  readonly onException: (exception: DescribedException) => void;
 }
 
 export const scriptContext: AsyncLocalStorage<ScriptContext | undefined> = new AsyncLocalStorage();

@@ -25,6 +25,11 @@ test.for([
   expect(parseCronSchedule(schedule)(START_MS)).toBe(Date.parse(`2026-${expected}Z`));
 });
 
-test.for(["", "* * *", "61 * * * *", "0 25-2 * * *", undefined])("%j is refused", (schedule) => {
+// Deno 2.9 refuses each of them.
+test.for([
+  ...["", "* * *", "61 * * * *", "0 25-2 * * *", "@daily", " * * * * *", "*/60 * * * *", "0 */24 * * *", "/2 * * * *"],
+  ...["0 0 ? * MON", "0 0 1,L * *", "0 0 L-31 * *", "0 0 5w * *", "0 0 * * +1", "0 0 * * 2#L", "0 0 * * 2#1,3"],
+  ...[{ minute: {} }, { minute: "5" }, { hour: { every: 24 } }, undefined],
+])("%j is refused", (schedule) => {
   expect(() => parseCronSchedule(schedule)).toThrow("Invalid cron schedule");
 });

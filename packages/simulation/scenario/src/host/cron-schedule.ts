@@ -7,22 +7,35 @@ type Fields = Partial<Record<"minute" | "hour" | "dayOfMonth" | "month" | "dayOf
 /** Gives the first time after a wall time, or null if there is none. */
 type Schedule = (afterMs: number) => number | null;
 
+interface Unit {
+  readonly first: number;
+  readonly count: number;
+  readonly names?: string;
+  /** The forms of the whole field other than a list. */
+  readonly special?: RegExp;
+}
+
+const LIST_ITEM = /^(?:\*|(?:\d\d?|[a-z]{3})(?:-(?:\d\d?|[a-z]{3}))?)(?:\/(\d\d?))?$/i;
 /** The values of each field. In Deno, Sunday is 1. */
-const UNITS: readonly { readonly first: number; readonly count: number; readonly names?: string }[] = [
+const UNITS: readonly Unit[] = [
   { first: 0, count: 60 },
   { first: 0, count: 24 },
-  { first: 1, count: 31 },
+  { first: 1, count: 31, special: /^(?:L(?:-(?:0?[1-9]|[12]\d|30))?W?|\d\d?W)$/ },
   { first: 1, count: 12, names: "JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC" },
-  { first: 1, count: 7, names: "SUN MON TUE WED THU FRI SAT" },
+  { first: 1, count: 7, names: "SUN MON TUE WED THU FRI SAT", special: /^(?:L|(?:\d\d?|[A-Za-z]{3})(?:L|#\d))$/ },
 ];
 /** Includes a leap year. */
 const MONTHS_SEARCHED = 49;
 
 /** @throws TypeError — an invalid schedule */
 export function parseCronSchedule(schedule: unknown): Schedule {
-  const text = typeof schedule === "object" && schedule !== null ? textOf(schedule) : String(schedule);
+  const text = typeof schedule === "string" || !schedule ? String(schedule) : textOf(schedule);
   try {
-    const fields = text.trim().split(/\s+/).map(withoutWrapping);
+    const given = text.split(/[ \t]+/);
+    if (given.length !== UNITS.length || !given.every(isDenoField)) {
+      throw new TypeError("Deno does not have this syntax");
+    }
+    const fields = given.map(withoutWrapping);
     const [, daysBeforeLast, nearestWeekday] = /^L-(\d+)(W?)$/i.exec(fields[2] ?? "") ?? [];
     if (daysBeforeLast === undefined) {
       return scheduleOf(fields);
@@ -34,6 +47,16 @@ export function parseCronSchedule(schedule: unknown): Schedule {
   } catch (cause) {
     throw new TypeError(`Invalid cron schedule: ${text}`, { cause });
   }
+}
+
+/** The library takes more than Deno does, such as `?`, `@daily` and a step that is as long as its unit. */
+function isDenoField(field: string, unit: number): boolean {
+  const { count = 0, special } = UNITS[unit] ?? {};
+  const isItem = (item: string): boolean => {
+    const match = LIST_ITEM.exec(item);
+    return match !== null && Number(match[1] ?? 1) < count;
+  };
+  return special?.test(field) === true || field.split(",").every(isItem);
 }
 
 function scheduleOf(fields: readonly string[]): Schedule {
@@ -81,9 +104,12 @@ function textOf({ minute, hour, dayOfMonth, month, dayOfWeek }: Fields): string 
 }
 
 function fieldText(field: Field | undefined): string {
-  if (typeof field !== "object") {
+  if (field === undefined || typeof field === "number") {
     return String(field ?? "*");
   }
-  const { exact, start = "*", end, every = 1 } = field;
-  return String(exact ?? `${start}${end === undefined ? "" : `-${end}`}/${every}`);
+  const { exact, start, end, every } = field;
+  if ((exact ?? start ?? every) === undefined) {
+    throw new TypeError(`Invalid cron schedule: ${JSON.stringify(field)} has no exact, start or every`);
+  }
+  return String(exact ?? `${start ?? "*"}${end === undefined ? "" : `-${end}`}/${every ?? 1}`);
 }

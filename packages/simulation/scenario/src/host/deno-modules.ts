@@ -1,5 +1,6 @@
 // Lets Deno load kvorum beside a project whose configuration knows nothing of it. No import map is generated, so the project's own, its
 // workspace and its lock file stay in force. This file runs before any package can be imported.
+import { Buffer } from "node:buffer";
 import { existsSync, readFileSync } from "node:fs";
 import module, { type LoadHookSync, type ModuleHooks } from "node:module";
 import { pathToFileURL } from "node:url";
@@ -19,6 +20,12 @@ const BARE = /^(?![./]|[\w+-]+:)/;
 const redirected = new Set<string>();
 const unmapped: string[] = [];
 let isRegistered = false;
+let findRewrite: (url: string) => ((source: string) => string) | undefined = () => undefined;
+
+/** @param find gives a function for a module whose source is to be changed before it is compiled */
+export function setRewriter(find: typeof findRewrite): void {
+  findRewrite = find;
+}
 
 /** The URL of an ES module with the exports that require() gives when the module is first imported. */
 export function requiredUrl(id: string): string {
@@ -92,17 +99,24 @@ const load: LoadHookSync = (url, context, next) => {
   if (!url.startsWith("file:")) {
     return next(url, context);
   }
-  const built = findBuiltSource(url);
+  const [built, rewrite] = [findBuiltSource(url), findRewrite(url)];
   if (built !== undefined) {
-    return { format: "module", source: built, shortCircuit: true };
+    return { format: "module", source: rewrite?.(built) ?? built, shortCircuit: true };
   }
   // Without a source, Deno compiles the file itself. If `next` got another URL, it takes the file from there, and analyzes it first.
   const fileUrl = redirected.has(url) ? `${url}#` : url.replace(QUERY, "");
-  if (fileUrl !== url) {
-    next(fileUrl, context);
+  const sourceUrl = rewrite === undefined ? fileUrl : rewrittenUrl(new URL(url), rewrite);
+  if (sourceUrl !== url) {
+    next(sourceUrl, context);
   }
   return { format: undefined, shortCircuit: true };
 };
+
+/** Deno compiles no source that a hook returns, but it does compile a data URL. The module keeps its own URL. */
+function rewrittenUrl(file: URL, rewrite: (source: string) => string): string {
+  const type = /\.([jt]sx)$/.exec(file.pathname)?.[1] ?? (/\.m?ts$/.test(file.pathname) ? "typescript" : "javascript");
+  return `data:text/${type};base64,${Buffer.from(rewrite(readFileSync(file, "utf8"))).toString("base64")}`;
+}
 
 /**
  * A build may write TypeScript with a source map, as Nuxt's does. Deno would apply that map to the lines of its own compilation,

@@ -1,6 +1,7 @@
 // Deno's servers in memory: Deno.serve, a default export, and Deno.listen with Deno.serveHttp, on which serve() of deno.land/std is built.
 import { adoptOnRead } from "./app-fetch.ts";
-import type { Copy, Exchange, MemoryServer } from "./context.ts";
+import type { Copy } from "./context.ts";
+import { type Exchange, type Listener, type MemoryServer, PORT_DEFAULT } from "./copy-servers.ts";
 import { capturePlace, describeException } from "./describe-exception.ts";
 import { isResponse } from "./task-requests.ts";
 
@@ -11,7 +12,6 @@ interface RequestEvent {
   readonly respondWith: (response: Response | PromiseLike<Response>) => Promise<void>;
 }
 
-const PORT_DEFAULT = 8000;
 const CLIENT_ADDRESS = { transport: "tcp", hostname: "127.0.0.1", port: 0 } as const;
 const REQUEST_FIELDS = ["url", "method", "headers"] as const;
 
@@ -49,7 +49,8 @@ export function serveInMemory(copy: Copy, [first, second]: readonly unknown[]): 
   if (handler === undefined) {
     throw new TypeError("Deno.serve needs a handler function");
   }
-  const listener = listen(copy, options, serverOf(handler, capturePlace()(), options.onError));
+  const server = serverOf(handler, capturePlace()(), options.onError);
+  const listener = listen(copy, options, { server, isDenoServe: true });
   const closed = Promise.withResolvers<void>();
   const shutdown = async (): Promise<void> => closed.resolve(listener.close());
   options.signal?.addEventListener("abort", shutdown);
@@ -64,17 +65,23 @@ export function listenInMemory(copy: Copy, [options]: readonly unknown[]): objec
   const { readable, writable } = new TransformStream<MemoryConnection, MemoryConnection>();
   const [backlog, acceptor] = [writable.getWriter(), readable.getReader()];
   let isAccepting = false;
-  const { addr, close } = listen(copy, options, async (exchange) => {
+  const server: MemoryServer = async (exchange) => {
     if (!isAccepting) {
       throw new TypeError(refusal);
     }
     const connection = new MemoryConnection(exchange, refusal);
     void backlog.write(connection);
     return await connection.response.promise;
-  });
+  };
+  const { addr, close } = listen(copy, options, { server, isDenoServe: false });
   const next = (): Promise<unknown> => {
     isAccepting = true;
     return acceptor.read();
+  };
+  // A module that awaits the loop has all its exports only once that has ended.
+  const iterate = (): object => {
+    const ended = copy.getsRequests ? undefined : copy.released("Deno.listen").then(() => ({ done: true }));
+    return { next: () => (ended === undefined ? next() : Promise.race([next(), ended])) };
   };
   return {
     addr,
@@ -82,14 +89,14 @@ export function listenInMemory(copy: Copy, [options]: readonly unknown[]): objec
     unref() {},
     close,
     accept: async () => Object(await next()).value,
-    [Symbol.asyncIterator]: () => ({ next }),
+    [Symbol.asyncIterator]: iterate,
     [Symbol.dispose]: close,
   };
 }
 
-function listen(copy: Copy, options: unknown, server: MemoryServer): { addr: object; close: () => void } {
+function listen(copy: Copy, options: unknown, listener: Listener): { addr: object; close: () => void } {
   const { hostname = "0.0.0.0", port: named = PORT_DEFAULT } = Object(options);
-  const { port, close } = copy.listen(Number(named), server);
+  const { port, close } = copy.servers.listen(Number(named), listener);
   return { addr: { transport: "tcp", hostname, port }, close };
 }
 

@@ -12,11 +12,30 @@ const EARLY_CALL =
 const UNLINKED =
   /cannot import|only Deno can import|Transform failed|does not provide an export|Cannot find (?:module|package)/;
 
+/** The last property that the user's code has looked for in Node's `Deno`, which has only the KV API and cron. */
+let missingDenoApi: string | undefined;
+
+/** No scan of the user's sources shows that a package needs Deno, but its failure after such a lookup does. */
+export function recordMissingDenoApi(): void {
+  const get = (base: object, name: string | symbol): unknown => {
+    missingDenoApi = typeof name === "string" && !(name in base) ? `Deno.${name}` : missingDenoApi;
+    return Reflect.get(base, name);
+  };
+  if (!("deno" in process.versions)) {
+    Object.setPrototypeOf(Reflect.get(globalThis, "Deno"), new Proxy({}, { get }));
+  }
+}
+
 /**
- * Its details name the runtime if the error may depend on it, and say whether another runtime would start the code a second time.
- * @param hasStarted whether modules are known to have run
+ * Its details name the runtime if the error may depend on it. They say whether the other one may be tried: if no module has run, or
+ * if the code lacked an API of Deno before its first call on the cluster.
+ * @param progress what the modules are known to have done
  */
-export function loadFailure(attempt: string, thrown: unknown, hasStarted = false): KvorumError {
+export function loadFailure(
+  attempt: string,
+  thrown: unknown,
+  progress: "unknown" | "evaluated" | "called" = "unknown",
+): KvorumError {
   const reason = stripVTControlCharacters(thrown instanceof Error ? thrown.message : String(thrown));
   const isEarly = codeOf(thrown) === "cluster_not_found";
   // An invalid scenario names its field, and a failed import its line.
@@ -28,12 +47,15 @@ export function loadFailure(attempt: string, thrown: unknown, hasStarted = false
     /^ERR_(?!ASSERTION)/.test(String(codeOf(thrown))) ||
     /cannot import|Transform failed/.test(reason);
   const synchronousFrames = String(Object(thrown).stack).replace(/^\s+at async .*/gm, "");
-  const wasEvaluated = hasStarted || !(UNLINKED.test(reason) || callSiteOfStack(synchronousFrames).frames.length === 0);
+  const isUnlinked = UNLINKED.test(reason) || callSiteOfStack(synchronousFrames).frames.length === 0;
+  const missing = thrown instanceof TypeError ? missingDenoApi : undefined;
+  const mayRetry = missing === undefined ? progress === "unknown" && isUnlinked : progress !== "called";
+  const runtime = "deno" in process.versions ? "deno" : "node";
   return new KvorumError(
     "invalid_config",
     `${attempt}: ${exceptionText({ place, text: isEarly ? EARLY_CALL : reason })}`,
     {
-      details: dependsOnRuntime ? { runtime: "deno" in process.versions ? "deno" : "node", wasEvaluated } : {},
+      details: dependsOnRuntime ? { runtime, mayRetry, ...(missing !== undefined && { missing }) } : {},
       cause: thrown instanceof Error ? thrown.cause : undefined,
     },
   );

@@ -5,14 +5,18 @@ import type { Server } from "node:net";
 import process from "node:process";
 import { Duplex } from "node:stream";
 import { adoptOnRead, BODILESS_STATUSES } from "./app-fetch.ts";
-import type { Copy, Exchange } from "./context.ts";
+import type { Copy } from "./context.ts";
+import type { Exchange } from "./copy-servers.ts";
 
 const ADDRESS = "127.0.0.1";
 
 /** Takes the arguments of `server.listen`. */
 export function startInMemory(copy: Copy, server: Server, values: readonly unknown[]): Server {
   const named = Number(Object(values[0]).port ?? values[0]) || 0;
-  const { port, close } = copy.listen(named, (exchange) => send(server, exchange));
+  const { port, close } = copy.servers.listen(named, {
+    server: (exchange) => send(server, exchange),
+    isDenoServe: false,
+  });
   const emitLater = (event: string, callback: unknown): Server => {
     if (typeof callback === "function") {
       server.once(event, () => callback.call(server));

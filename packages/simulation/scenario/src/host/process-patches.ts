@@ -94,6 +94,12 @@ function patchServers(deno: object | undefined): void {
       }
       return outsideScript(real);
     });
+  // A page may fetch its data from its own API.
+  inCopy(globalThis, "fetch", (copy, { values, real }) => {
+    const url = URL.parse(String(Object(values[0]).url ?? values[0]));
+    const isOwn = url?.protocol.startsWith("http") && copy.servers.isOwn(url);
+    return isOwn ? copy.fetchOwn(...(values as Parameters<typeof fetch>)) : real();
+  });
   replace(deno, "serve", serveInMemory);
   replace(deno, "listen", listenInMemory);
   replace(deno, "listenTls", listenInMemory);

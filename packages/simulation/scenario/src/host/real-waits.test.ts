@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
+import { ModuleLoader } from "./module-loader.ts";
 import { RealWaits } from "./real-waits.ts";
 
 const WORK = { name: "fetch", kind: "local" } as const;
 
 function attached(timeoutMs?: number) {
-  const [waits, ended] = [new RealWaits(timeoutMs), new AbortController()];
+  const [waits, ended] = [new RealWaits(new ModuleLoader(), timeoutMs), new AbortController()];
   waits.attach({ nowMs: () => 0, wallMs: () => 0, sleepUntil: async () => {}, suspendDuring: () => {} }, ended.signal);
   return { waits, ended };
 }

@@ -10,7 +10,7 @@ import { realTime } from "@kvorum/runtime";
 import { outsideScript, scriptContext } from "./context.ts";
 import { capturePlace } from "./describe-exception.ts";
 import { REAL_WAIT_MS_MAX } from "./limits.ts";
-import { awaitRequestedModules, hasRequestedModules } from "./modules.ts";
+import type { ModuleLoader } from "./module-loader.ts";
 import { exceptionText, type RealWait, type Task } from "./task.ts";
 
 interface Step {
@@ -31,6 +31,7 @@ export class RealWaits implements RealWorkTracker {
   readonly #steps: Step[] = [];
   readonly #untracked = new WeakMap<Task, RealWait>();
   readonly #resumedAtMs = new WeakMap<Task, number>();
+  readonly #modules: ModuleLoader;
   readonly #timeoutMs: number;
   #run: { readonly clock: ClusterClock; readonly ended: AbortSignal } | undefined;
   #isStepping = false;
@@ -38,7 +39,8 @@ export class RealWaits implements RealWorkTracker {
   /** One timeout is enough: a load may start thousands of requests that never end. */
   #hasTimedOut = false;
 
-  constructor(timeoutMs = REAL_WAIT_MS_MAX) {
+  constructor(modules: ModuleLoader, timeoutMs = REAL_WAIT_MS_MAX) {
+    this.#modules = modules;
     this.#timeoutMs = timeoutMs;
   }
 
@@ -145,8 +147,8 @@ export class RealWaits implements RealWorkTracker {
         });
         await new Promise((resolve) =>
           realTime.setImmediate(() => {
-            this.#isInStep = hasRequestedModules();
-            resolve(this.#isInStep && awaitRequestedModules());
+            this.#isInStep = this.#modules.hasRequested;
+            resolve(this.#isInStep && this.#modules.awaitRequested());
           }),
         );
         this.#isInStep = false;
@@ -154,7 +156,7 @@ export class RealWaits implements RealWorkTracker {
       if (this.#steps.length === 0 && "deno" in process.versions) {
         // The code after such an import() may import another module.
         await new Promise((resolve) => realTime.setImmediate(resolve));
-        if (hasRequestedModules()) {
+        if (this.#modules.hasRequested) {
           this.#steps.push({ deliver: () => {} });
         }
       }

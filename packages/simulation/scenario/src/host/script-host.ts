@@ -18,7 +18,9 @@ import { ApplicationStores } from "./application-stores.ts";
 import { type Copy, outsideScript, type ScriptContext, type ScriptEnvironment, scriptContext } from "./context.ts";
 import { CronJobs } from "./cron-jobs.ts";
 import { capturePlace, describeException } from "./describe-exception.ts";
-import { isScriptLine, registerModuleHooks } from "./modules.ts";
+import { recordMissingDenoApi } from "./load-failure.ts";
+import { registerModuleHooks, setLoader } from "./module-hooks.ts";
+import { ModuleLoader } from "./module-loader.ts";
 import { patchProcess } from "./process-patches.ts";
 import { RealWaits } from "./real-waits.ts";
 import { ScriptClock } from "./script-clock.ts";
@@ -55,6 +57,9 @@ let runTask: Task | undefined;
 
 export class ScriptHost implements ScriptEnvironment {
   readonly cronJobs = new CronJobs();
+  readonly modules = new ModuleLoader();
+  /** For the report. */
+  readonly warnings = new Set<string>();
   readonly stores = new ApplicationStores();
   readonly otherRequests = new TaskRequests(() => {});
   readonly waits: RealWaits | undefined;
@@ -77,7 +82,7 @@ export class ScriptHost implements ScriptEnvironment {
   constructor(mode: Cluster["mode"]) {
     this.#mode = mode;
     if (mode === "sim") {
-      this.waits = new RealWaits();
+      this.waits = new RealWaits(this.modules);
       this.clock = new ScriptClock(this.waits);
       this.random = randomOf(createPrng(IMPORT_SEED, "import"));
     }
@@ -90,11 +95,11 @@ export class ScriptHost implements ScriptEnvironment {
     return host;
   }
 
-  async import(load: () => Promise<unknown>): Promise<unknown> {
+  async import(file: string): Promise<unknown> {
     prepareProcess();
     try {
       this.hasImported = true;
-      const exports = await scriptContext.run(this.#importContext, load);
+      const exports = await scriptContext.run(this.#importContext, () => this.modules.importScript(file));
       imported = this;
       return exports;
     } finally {
@@ -105,6 +110,7 @@ export class ScriptHost implements ScriptEnvironment {
   attach({ cluster: { clock }, seed, task }: HostedRun): void {
     this.#importContext.task = task;
     runTask = task;
+    setLoader(this.modules);
     this.random &&= randomOf(createPrng(seed, "script"));
     this.waits?.attach(clock, task.ended);
     this.clock?.attach(clock, task);
@@ -144,6 +150,7 @@ export function prepareProcess(): void {
   // Deno has this function only with a flag. Its promise resolves at once, so that awaiting it does not stop an import.
   const cron = (...parameters: unknown[]): Promise<void> => Promise.resolve(findEnvironment()?.addCronJob(parameters));
   replaceProperties(Reflect.get(globalThis, "Deno"), { cron });
+  recordMissingDenoApi();
   if (isPatched) {
     return;
   }
@@ -175,6 +182,6 @@ function databaseFor(store: Store, name: string): string {
     return databaseOf(store, name);
   }
   const isApplication = (): boolean =>
-    (copy !== undefined || environment.hasImported) && !isScriptLine(capturePlace()());
+    (copy !== undefined || environment.hasImported) && !environment.modules.isScriptLine(capturePlace()());
   return environment.stores.open(store, name, copy, isApplication);
 }

@@ -1,7 +1,6 @@
 // Imports a scenario script, and with it the modules that it imports itself.
 import type { Cluster } from "@kvorum/cluster";
 import { HANDLE_ROUTER } from "@kvorum/hook/host";
-import { importScriptModule } from "../host/modules.ts";
 import { ScriptHost } from "../host/script-host.ts";
 
 /**
@@ -12,5 +11,5 @@ import { ScriptHost } from "../host/script-host.ts";
 export async function importScript(file: string, mode: Cluster["mode"]): Promise<unknown> {
   // The queue listeners of an earlier import would otherwise take this run's messages.
   HANDLE_ROUTER.generation += 1;
-  return await new ScriptHost(mode).import(() => importScriptModule(file));
+  return await new ScriptHost(mode).import(file);
 }

@@ -1,4 +1,4 @@
-export { hasLoadedPackages } from "../host/modules.ts";
+export { hasLoadedPackages } from "../host/module-loader.ts";
 export { lagScenarioOf } from "../library/lag-scenario.ts";
 export { renameRegions, rolesOf, rttMsToPrimary } from "../library/roles.ts";
 export { type LoadedScenario, loadScenarioFile, reloaded, shownPath, withSettings } from "./load-scenario-file.ts";

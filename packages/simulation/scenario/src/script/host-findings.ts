@@ -3,7 +3,7 @@ import { basename } from "node:path";
 import { formatList } from "@kvorum/base";
 import type { Check } from "@kvorum/report";
 import { REAL_WAITS_SHOWN_MAX } from "../host/limits.ts";
-import { importedFiles } from "../host/modules.ts";
+import type { ModuleLoader } from "../host/module-loader.ts";
 import type { RealWaits } from "../host/real-waits.ts";
 
 /** A check appears only to fail. */
@@ -23,7 +23,7 @@ export function realWaitWarnings({ measured, unmeasured, remote }: RealWaits): r
 }
 
 /** For a script whose code runs in several regions. Beside an application, its other imports are taken for its own helpers. */
-export function sharedMemoryWarnings(): readonly string[] {
+export function sharedMemoryWarnings({ importedFiles }: ModuleLoader): readonly string[] {
   const { byScript, asApplication } = importedFiles;
   const [first, ...others] = [...byScript].filter((file) => asApplication.size === 0 || asApplication.has(file));
   return first === undefined

@@ -173,9 +173,10 @@ export class ScriptRun {
     const { waits, hasImported } = this.#host;
     const regions = new Set([...this.#playRegions, ...this.functions.records.map(({ region }) => region)]);
     return [
-      ...(hasImported && regions.size > 1 ? sharedMemoryWarnings() : []),
+      ...(hasImported && regions.size > 1 ? sharedMemoryWarnings(this.#host.modules) : []),
       ...(waits ? realWaitWarnings(waits) : []),
       ...this.#host.stores.warnings,
+      ...this.#host.warnings,
       ...(this.#areQueuesBusy ? [BUSY_QUEUES_WARNING] : []),
     ];
   }
