@@ -120,8 +120,8 @@ function faultActionText(): string {
       return [code(kind?.const), texts.join("; ")];
     });
   return (
-    'A fault for `Stage.inflict()`, such as `{ kind: "slow-link", a: "us-east4", b: null, rttMs: 400 }`. Unlike a ' +
-    "[fault in a scenario file](scenario-file.md#timelinefault), it names datacenters or regions, not roles such as `leader`. " +
+    "`Stage.inflict()` takes a [fault as in a timeline](scenario-file.md#timelinefault), or one in this form, which names datacenters or " +
+    'regions and no roles: `{ kind: "slow-link", a: "us-east4", b: null, rttMs: 400 }`. ' +
     `A \`b\` of null means all others.\n\n${table(["`kind`", "Other fields"], rows.sort())}`
   );
 }

@@ -137,7 +137,7 @@ Head office;12;95;
   the table. A table without any region that has datacenters is refused.`;
 
 const REGION_NAMES = `A list of regions (\`--topology\`, \`--placement\`, a scenario's \`topology\`, \`createCluster\`) and the labels of a latency table take these names, in any
-case. A command prints the codes that it chose. Everywhere else, such as in \`regions\`, \`clientRegion\` and \`--region\`, write the code.
+case. A command prints the codes that it chose. Its \`--region\` takes these names too. In a file's \`regions\` and \`clientRegion\`, write the code.
 
 | Name | Examples | Region |
 |---|---|---|

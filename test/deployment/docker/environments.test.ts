@@ -1,4 +1,4 @@
-// The README's three uses and the tutorial, from the packed package, in the environments that users have (docs/internals/environments.md).
+// The README's three uses and the two tutorials, from the packed package, in the environments that users have (docs/internals/environments.md).
 // Each command gives the documented result, or refuses with a remedy that works. Nothing outside the project changes, and nothing in it is
 // overwritten or left to another owner.
 import { createHash } from "node:crypto";
@@ -6,7 +6,7 @@ import { lstatSync, readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { beforeAll, test } from "vitest";
 import { followPage } from "../../repository/docs/follow-page.ts";
-import { stepsOf } from "../../repository/docs/page-steps.ts";
+import { stepsOf, withoutDocker } from "../../repository/docs/page-steps.ts";
 import { drawEnvironments, UNLIKE_ENVIRONMENTS } from "../environments/draw-environments.ts";
 import {
   composeCommandsOf,
@@ -22,6 +22,7 @@ import { UserProject } from "../environments/user-project.ts";
 import { INSTALL_TIMEOUT_MS } from "../package/installed-project.ts";
 
 const TUTORIAL = "docs/tutorial.md";
+const APPLICATION_TUTORIAL = "docs/guides/fix-an-application.md";
 /** With an image build, on a busy machine. */
 const ENVIRONMENT_TIMEOUT_MS = 1_800_000;
 /** Each checkout has 30 ports from 12400 and from 13400, below those of `kvorum up`. */
@@ -72,11 +73,16 @@ for (const [index, environment] of drawEnvironments(Number(process.env.PROPERTY_
       await project.mustRun("kvorum compose down --volumes");
       expect(await project.mustRun(`${commands.compose} ps --all --quiet`)).toBe("");
     });
+    // The README has used npx. It would double the time of each command, and hide the exit code after Ctrl-C.
+    const textOf = (page: string): string => toolbox.page(page).replaceAll("$ npx ", "$ ");
     await attempt("tutorial", async () => {
+      // It asks for Node 22.18 or newer. The README has used Compose, so its variant without Docker runs.
+      await using terminal = await project.open(environment.node === "20.19" ? { node: "24" } : {});
+      await followPage(TUTORIAL, stepsOf(withoutDocker(textOf(TUTORIAL))), terminal);
+    });
+    await attempt("application", async () => {
       await using terminal = await project.open();
-      // The README has used npx. It would double the time of each command, and hide the exit code after Ctrl-C.
-      const steps = stepsOf(toolbox.page(TUTORIAL).replaceAll("$ npx ", "$ "));
-      await followPage(TUTORIAL, steps, terminal);
+      await followPage(APPLICATION_TUTORIAL, stepsOf(textOf(APPLICATION_TUTORIAL)), terminal);
     });
 
     const isOutside = (path: string): boolean => relative(project.directory, path).startsWith("..");

@@ -1,5 +1,5 @@
 // `npm run soak [-- MEGABYTES…]`: three voters under overwrites, expiries, a wiped voter, a backup and a restore, beside a steady
-// load of small writes (docs/reference/storage.md). Prints one JSON line per size, and exits with 1 if a check fails.
+// load of small writes (docs/reference/limits.md). Prints one JSON line per size, and exits with 1 if a check fails.
 import { readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Kv, openKv } from "@kvorum/sdk";

@@ -29,11 +29,11 @@ export interface PageRules {
 
 const NOTES = "cp node_modules/kvorum/examples/notes/* .";
 const CLUSTER = "kvorum up --detach --topology local";
+const MUMBAI_URL = "kvorum://127.0.0.1:7430?region=ap-south-1";
 const RECORD = `'{"key":["user",2],"value":"Grace"}'`;
 
 const COMMON_RULES: readonly Rule[] = [
   { command: "-- deno run", ready: /^console +http/m },
-  { command: "up --open", ready: /^console +http/m },
   { command: "console --open", ready: /http:\S+/ },
   { command: "playground", ready: /http:\S+/ },
   { command: "kvorum get", isRetried: true },
@@ -52,10 +52,6 @@ const COMMON_RULES: readonly Rule[] = [
 ];
 
 export const PAGE_RULES: Readonly<Record<string, PageRules>> = {
-  "README.md": {
-    setup: NOTES,
-    rules: [{ command: "kvorum sweep", skip: "docs/guides/what-if.md has the same command" }],
-  },
   "docs/concepts.md": { setup: NOTES },
   "docs/guides/audit.md": {
     setup: `${CLUSTER} | grep ^export > variables
@@ -71,16 +67,12 @@ export const PAGE_RULES: Readonly<Record<string, PageRules>> = {
       echo 'Deno.test("get", async () => { using kv = await Deno.openKv(); await kv.get(["a"]); });' > get.test.ts`,
     rules: [{ command: "adversary on", before: "kvorum up --detach" }],
   },
-  "docs/guides/queues.md": {
-    setup: `${CLUSTER}; kvorum enqueue '{"ship":7}' --database shop`,
-    rules: [{ command: "kvorum queue", isIllustration: true }],
-  },
   "docs/guides/races.md": {
     setup: `${NOTES}
       echo 'import { seedNotes } from "./db.ts"; import { handle } from "./routes.ts"; await seedNotes(); const { addr } = Deno.serve({ hostname: "127.0.0.1", port: 0 }, handle); await fetch("http://127.0.0.1:" + addr.port + "/notes/1/like", { method: "POST" }).then((it) => it.text()); Deno.exit();' > e2e.ts`,
     rules: [{ command: "--baseline", replace: ["-- npm run test:e2e", "--update-baseline -- deno run -A e2e.ts"] }],
   },
-  "docs/guides/run-a-scenario.md": {
+  "docs/guides/scenarios.md": {
     rules: [
       {
         command: "report compare",
@@ -89,7 +81,6 @@ export const PAGE_RULES: Readonly<Record<string, PageRules>> = {
     ],
   },
   "docs/guides/scripts.md": { setup: NOTES },
-  "docs/guides/shell.md": { setup: "kvorum up --detach" },
   "docs/guides/what-if.md": {
     setup: NOTES,
     rules: [
@@ -139,7 +130,18 @@ export const PAGE_RULES: Readonly<Record<string, PageRules>> = {
       },
     ],
   },
+  "docs/reference/sdk.md": {
+    setup: `${CLUSTER}; kvorum enqueue '{"ship":7}' --database shop`,
+    rules: [{ command: "kvorum queue", isIllustration: true }],
+  },
   "docs/reference/security.md": { hasHosts: true },
+  "docs/tutorial.md": {
+    rules: [
+      // Other clusters may hold the usual ports.
+      { command: "kvorum up", after: "kvorum status | grep -o 'kvorum://[^ ]*=ap-south-1' > mumbai.url" },
+      { command: "node read.mjs", replace: [MUMBAI_URL, "$(cat mumbai.url)"], isRetried: true },
+    ],
+  },
 };
 
 export function rulesFor(page: string, command: string): readonly Rule[] {

@@ -25,6 +25,13 @@ export function stepsOf(page: string): readonly Step[] {
   });
 }
 
+/** The tutorial as its section "Without Docker" changes it. That section's table is the source, so the two cannot differ. */
+export function withoutDocker(tutorial: string): string {
+  const section = /^### Without Docker\n.*?(?=^## )/ms.exec(tutorial)?.[0] ?? "";
+  const changes = [...section.matchAll(/^\| `(.+?)` \| (?:`(.+?)`|nothing) \|$/gm)];
+  return changes.reduce((text, [, from = "", to = ""]) => text.replaceAll(from, to), tutorial);
+}
+
 function commandsOf(language: string, block: string): readonly CommandStep[] {
   const text = block.replace(/\\\n */g, "");
   if (language === "console") {

@@ -1,4 +1,4 @@
-// The SDK reference's table of limits is written by hand, so this test compares it with the limits that are enforced.
+// The reference's table of limits is written by hand, so this test compares it with the limits that are enforced.
 import { readFileSync } from "node:fs";
 import {
   ATOMIC_WRITE_BYTES_MAX,
@@ -19,7 +19,7 @@ test.each([
   ["Mutations and enqueues per atomic write", MUTATIONS_MAX],
   ["Bytes per atomic write; a key that is set counts twice", ATOMIC_WRITE_BYTES_MAX],
   ["Bytes of the keys that an atomic write sets", ATOMIC_WRITE_KEY_BYTES_MAX],
-])("limits: the SDK reference has the row '%s'", (label, limit) => {
-  const page = readFileSync(new URL("../../../docs/reference/sdk.md", import.meta.url), "utf8");
+])("limits: the reference has the row '%s'", (label, limit) => {
+  const page = readFileSync(new URL("../../../docs/reference/limits.md", import.meta.url), "utf8");
   expect(page).toContain(`| ${label} | ${limit.toLocaleString("en-US")} |`);
 });

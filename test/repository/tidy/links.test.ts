@@ -20,18 +20,36 @@ const links = [...documents].flatMap(([from, text]) =>
   })),
 );
 
+const anchors = new Map([...documents].map(([path, text]) => [path, anchorsOf(text)]));
+
 test("links: every anchor is a heading of its page", () => {
-  const anchorsOf = (path: string): readonly string[] =>
-    [...(documents.get(path) ?? "").matchAll(/^#+ (.*)$/gm)]
-      .map(([, heading = ""]) => anchorOf(heading))
-      .map((anchor, index, all) => {
-        const repetition = all.slice(0, index).filter((earlier) => earlier === anchor).length;
-        return repetition === 0 ? anchor : `${anchor}-${repetition}`;
-      });
-  const anchors = new Map([...documents.keys()].map((path) => [path, anchorsOf(path)]));
   const anchored = links.filter(({ to, anchor }) => anchor !== undefined && documents.has(to));
   expect(anchored).not.toEqual([]);
-  expect(anchored.filter(({ to, anchor = "" }) => !anchors.get(to)?.includes(anchor))).toEqual([]);
+  expect(anchored.filter((link) => !resolves(link))).toEqual([]);
+});
+
+test("links: every page that a source file or a message names exists, with its anchor", () => {
+  const named = mustReadFiles(".", (path) => /\.(?:tsx?|mjs|proto|ya?ml)$/.test(path)).flatMap(({ path, text }) =>
+    [...text.matchAll(/\b(docs\/[a-z\d/-]+\.md)(?:#([a-z\d-]+))?/g)].map(([, to = "", anchor]) => ({
+      path,
+      to,
+      anchor,
+    })),
+  );
+  expect(named).not.toEqual([]);
+  expect(named.filter((link) => !resolves(link))).toEqual([]);
+});
+
+test("links: the pages that released messages and files name stay where they are", () => {
+  const released = [
+    { to: "docs/guides/containers.md" },
+    { to: "docs/guides/use-the-sdk.md", anchor: "retries" },
+    { to: "docs/guides/what-if.md" },
+    { to: "docs/operations/backup.md" },
+    { to: "docs/operations/kubernetes.md" },
+    { to: "docs/operations/several-hosts.md" },
+  ];
+  expect(released.filter((link) => !resolves(link))).toEqual([]);
 });
 
 test("links: a published page links only to published files", () => {
@@ -42,3 +60,17 @@ test("links: a published page links only to published files", () => {
   const dead = links.filter(({ from, to }) => isPublished(from) && !isPublished(to));
   expect(dead, "write the path of a source file as code, not as a link").toEqual([]);
 });
+
+function resolves({ to, anchor }: { readonly to: string; readonly anchor?: string | undefined }): boolean {
+  const headings = anchors.get(to);
+  return headings !== undefined && (anchor === undefined || headings.includes(anchor));
+}
+
+function anchorsOf(text: string): readonly string[] {
+  return [...text.matchAll(/^#+ (.*)$/gm)]
+    .map(([, heading = ""]) => anchorOf(heading))
+    .map((anchor, index, all) => {
+      const repetition = all.slice(0, index).filter((earlier) => earlier === anchor).length;
+      return repetition === 0 ? anchor : `${anchor}-${repetition}`;
+    });
+}
