@@ -78,7 +78,7 @@ async function status(context: CliContext, options: StatusOptions): Promise<Comm
       urls: Object.fromEntries(targets.map(({ region, url }) => [region, url])),
       addresses: Object.fromEntries(addresses),
     },
-    text: `${formatStatus(situation, paint)}\n${formatTable(COLUMNS, rows, paint)}\n${notes}${paint.faint(nameOfCluster(record))}\n`,
+    text: `${formatStatus(situation, paint)}\n${formatTable(COLUMNS, rows, paint)}\n${notes}${paint.faint(`cluster ${nameOfCluster(record)}`)}\n`,
   };
 }
 
