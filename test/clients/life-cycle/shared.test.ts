@@ -1,15 +1,16 @@
 // Generated life cycles of an embedded store that several processes and threads use at once, on Node and Deno.
 // KVORUM_LIFE_CYCLE_SEEDS=1..300 chooses the seeds, and KVORUM_LIFE_CYCLE_CHECKOUT another built checkout.
-//
-// A known fault fails about one seed in fifty: lmdb-js aborts or hangs if a Node worker is terminated while it opens or closes LMDB.
-// The trace then ends with `terminate`. The default seeds terminate no Node worker.
+import { execFile } from "node:child_process";
 import { join } from "node:path";
-import { afterAll, test } from "vitest";
+import { promisify } from "node:util";
+import { afterAll, expect, test } from "vitest";
 import { Workplace } from "../../support/kvorum.ts";
 import { type Host, SharedCycle } from "./shared-cycle.ts";
 import { BUILT, DENO, StoreProcess, seedsOr } from "./store-process.ts";
 
 const PROGRAM = join(import.meta.dirname, "actor-program.mjs");
+const TERMINATING_PROGRAM = join(import.meta.dirname, "terminating-program.mjs");
+const TERMINATIONS = 30;
 
 const hosts: readonly Host[] = [1, 2].flatMap((number) => [
   { name: `Node ${number}`, process: new StoreProcess(process.execPath, PROGRAM, BUILT) },
@@ -22,7 +23,8 @@ async function killAll(): Promise<void> {
 
 afterAll(killAll);
 
-test.for(seedsOr("1..3"))(
+// Seeds 48 and 49 terminate a Node worker.
+test.for(seedsOr("47..49"))(
   "shared store: with seed %i no call fails, and each acknowledged commit is applied once",
   async (seed, { onTestFailed }) => {
     await using workplace = new Workplace();
@@ -32,5 +34,23 @@ test.for(seedsOr("1..3"))(
       await killAll();
     });
     await cycle.run();
+  },
+);
+
+test.for([
+  ["Node", process.execPath, []],
+  ["Deno", DENO, ["run", "-A", "--no-lock"]],
+] as const)(
+  "shared store: %s survives workers that are terminated while they open, write and close it",
+  { tags: ["full"], timeout: 300_000 },
+  async ([, runtime, flags], { signal }) => {
+    await using workplace = new Workplace();
+    const words = [...flags, TERMINATING_PROGRAM, BUILT, join(workplace.directory, "store"), String(TERMINATIONS)];
+    const { stdout } = await promisify(execFile)(runtime, words, { signal, killSignal: "SIGKILL" });
+    const { acknowledged, stored } = JSON.parse(stdout);
+    expect(acknowledged).toBeGreaterThanOrEqual(TERMINATIONS);
+    // Each termination may leave one commit in flight.
+    expect(stored).toBeGreaterThanOrEqual(acknowledged);
+    expect(stored).toBeLessThanOrEqual(acknowledged + TERMINATIONS);
   },
 );

@@ -8,6 +8,30 @@ const kv = await openKv("./my store");
 await kv.atomic().sum(["runs"], 1n).commit();
 process.stdout.write(process.platform + " " + (await kv.get(["runs"])).value);
 `;
+/** The holder is a worker, so its LMDB runs in a helper process. A process and the main thread are its clients. */
+const SHARING_PROGRAM = `import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { isMainThread, parentPort, Worker } from "node:worker_threads";
+import { openKv } from "kvorum";
+const open = () => openKv("./shared store", { timeoutMs: 120000 });
+const count = async (kv) => {
+  await Promise.all(Array.from({ length: 20 }, () => kv.atomic().sum(["count"], 1n).commit()));
+  return (await kv.get(["count"])).value.value;
+};
+if (!isMainThread) {
+  parentPort.on("message", () => {}).postMessage(await count(await open()));
+} else if (process.argv[2] === "client") {
+  await count(await open());
+} else {
+  const holder = new Worker(new URL(import.meta.url));
+  const [held] = await once(holder, "message");
+  const [exitCode] = await once(spawn(process.execPath, [process.argv[1], "client"], { stdio: "inherit" }), "exit");
+  const kv = await open();
+  const served = await count(kv);
+  await holder.terminate();
+  process.stdout.write([held, exitCode, served, await count(kv)].join(" "));
+}
+`;
 const SCENARIO = `
 name: short
 topology: local
@@ -40,6 +64,11 @@ test("Windows: an embedded store keeps its data across programs that never close
   writeFileSync(join(project.directory, "program.js"), PROGRAM);
   expect(project.node("program.js")).toEqual({ exitCode: 0, output: "win32 1" });
   expect(project.node("program.js")).toEqual({ exitCode: 0, output: "win32 2" });
+});
+
+test("Windows: a store is shared over named pipes, and taken over from a terminated worker", () => {
+  writeFileSync(join(project.directory, "sharing.js"), SHARING_PROGRAM);
+  expect(project.node("sharing.js")).toEqual({ exitCode: 0, output: "20 0 60 80" });
 });
 
 test("Windows: a cluster starts, serves through faults, and stops gracefully", () => {

@@ -58,6 +58,7 @@ export class WineProject implements Disposable {
     const lmdb = join(this.directory, "node_modules", "lmdb");
     await closeEnvironment(openEnvironment({ directory: join(lmdb, "empty"), noSync: true }));
     appendFileSync(join(lmdb, "node-index.js"), LMDB_UNDER_WINE);
+    writeFileSync(join(lmdb, "dist", "index.cjs"), 'module.exports = require("../node-index.js");');
     this.#mustRun("wine", "winecfg", "-v", "win10");
   }
 

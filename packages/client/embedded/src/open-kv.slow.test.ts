@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, existsSync, globSync, renameSync, rmSync, statSync } from "node:fs";
 import { mkdtemp, open, rm, symlink } from "node:fs/promises";
@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { promisify } from "node:util";
 import { Worker } from "node:worker_threads";
 import { realTime } from "@kvorum/runtime";
 import { type Kv, KvU64, openKvWith } from "@kvorum/sdk";
@@ -173,6 +174,18 @@ test("openKv: a worker that is terminated right after a write exits", { timeout:
   const worker = new Worker(PROGRAM, { argv: [await temporaryDirectory(), "one"], stdout: true, execArgv: [] });
   await once(worker.stdout, "data");
   expect(await worker.terminate()).toBe(1);
+});
+
+test("openKv: a worker never loads LMDB's addon, which would abort the process at a termination", {
+  timeout: PROCESS_TIMEOUT_MS,
+}, async () => {
+  const program = `const worker = new worker_threads.Worker(process.argv[1], { argv: [process.argv[2], "one"], stdout: true, execArgv: [] });
+    worker.stdout.once("data", () => {
+      console.log(process.report.getReport().sharedObjects.filter((path) => path.includes("lmdb")));
+      worker.terminate();
+    });`;
+  const { stdout } = await promisify(execFile)(process.execPath, ["-e", program, PROGRAM, await temporaryDirectory()]);
+  expect(stdout.trim()).toBe("[]");
 });
 
 test("openKv: two modules of a process share one directory until both have closed it", async () => {

@@ -1,9 +1,7 @@
 // Opens a datacenter's stores in its data directory, and closes them together.
 
-import { isMainThread } from "node:worker_threads";
 import { KvorumError } from "@kvorum/base";
 import { syncDirectory } from "@kvorum/runtime/platform";
-import { BufferedState } from "./buffered-state.ts";
 import { IS_DENO_TEST } from "./deno-test.ts";
 import { type DataDirectory, type LockOptions, openDataDirectory } from "./directory/data-directory.ts";
 import type { DataIdentity } from "./directory/data-identity.ts";
@@ -85,9 +83,8 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
     );
     // Before the state gets a file (data-directory.ts).
     await syncDirectory(directory.logDirectory);
-    const stored = opened.adopt(await LmdbStateStore.open(directory.state, capacity), (store) => store.close());
+    const state = opened.adopt(await LmdbStateStore.open(directory.state, capacity), (store) => store.close());
     directory.state.trackStateFile();
-    const state = options.isAlone === true && !isMainThread ? new BufferedState(stored) : stored;
     const branches = opened.adopt(await LmdbBranchStore.open(directory.branchDirectory, capacity), (store) =>
       store.close(),
     );
@@ -102,7 +99,7 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
 
 interface OpenStores {
   readonly log: FileLogStore;
-  readonly state: LmdbStateStore | BufferedState;
+  readonly state: LmdbStateStore;
   readonly branches: LmdbBranchStore;
   readonly history: HistoryFile;
 }

@@ -5,13 +5,15 @@
 
 import { existsSync } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
+import { createServer } from "node:net";
 import { dirname, join } from "node:path";
 import { codeOf, KvorumError } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
-import { trackFile } from "../disk/file-id.ts";
+import { findFileId, trackFile } from "../disk/file-id.ts";
 import { LOCK_ATTEMPTS_MAX, LOCK_BACKOFF_MS_MAX } from "../limits.ts";
-import { type BinaryDatabase, closeEnvironment, openEnvironment } from "../lmdb/environment.ts";
-import { tryDescriptorLock } from "./descriptor-lock.ts";
+import type { BinaryDatabase } from "../lmdb/database.ts";
+import { closeEnvironment, openEnvironment } from "../lmdb/environment.ts";
+import { type DescriptorLock, tryDescriptorLock } from "./descriptor-lock.ts";
 
 const ANY_KEY = Uint8Array.of(1);
 /** A reader in LMDB's list: pid, thread and transaction. */
@@ -31,7 +33,7 @@ export async function tryKernelLock(dataDirectory: string): Promise<KernelLock |
   for (const path of existsSync(directory) ? [] : [dirname(directory), directory]) {
     await mkdir(path).catch((error: unknown) => codeOf(error) === "EEXIST" || Promise.reject(error));
   }
-  const descriptorLock = tryDescriptorLock(dirname(directory));
+  const descriptorLock = await tryOuterLock(dirname(directory));
   if (descriptorLock === null) {
     return null;
   }
@@ -58,6 +60,31 @@ export async function tryKernelLock(dataDirectory: string): Promise<KernelLock |
       }
     },
   };
+}
+
+/**
+ * Where Linux lacks the program `flock`, as in a distroless image, the name of an abstract socket keeps contenders from opening LMDB
+ * at the same time. It reaches only one network namespace, so it does not count as exclusive.
+ */
+async function tryOuterLock(directory: string): Promise<DescriptorLock | null> {
+  const lock = tryDescriptorLock(directory);
+  if (lock === null || lock.isExclusive || process.platform !== "linux" || "deno" in process.versions) {
+    return lock;
+  }
+  const server = createServer((socket) => socket.destroy()).unref();
+  const release = (): void => {
+    server.close();
+    lock.release();
+  };
+  const error = await new Promise((resolve) => {
+    const path = `\0kvorum-lock-${findFileId(directory)}`;
+    server.on("error", resolve).listen({ path, exclusive: true }, () => resolve(undefined));
+  }).catch((thrown: unknown) => thrown);
+  if (codeOf(error) === "EADDRINUSE") {
+    release();
+    return null;
+  }
+  return { isExclusive: false, release };
 }
 
 async function becomeOnlyReader(directory: string): Promise<BinaryDatabase | null> {

@@ -5,25 +5,20 @@
 // state, so no observed data is rolled back. The exceptions are a full disk and a frozen file, when changes are held in
 // memory and read from there.
 import { isMainThread } from "node:worker_threads";
-import { mustExist } from "@kvorum/base";
-import type { Database } from "lmdb";
 import { JOINED_BYTES_MAX, JOINED_STORES_MAX, THAW_COMMIT_ROWS } from "../limits.ts";
 import { mainProcess } from "../main-process.ts";
-import type { BinaryDatabase } from "./environment.ts";
-import { loadLmdb } from "./load-lmdb.ts";
+import type { BinaryDatabase, EndTransaction, Table } from "./database.ts";
+import { HelperEnvironment } from "./helper/helper-environment.ts";
 import type { PreallocatedPages } from "./preallocated-pages.ts";
 
 export interface RowChange {
-  readonly table: Database<Uint8Array, Uint8Array>;
+  readonly table: Table;
   readonly key: Uint8Array;
   /** Null: the row is removed. */
   readonly value: Uint8Array | null;
   /** The key is above all others of its table, so LMDB can fill its pages completely. */
   readonly isAppend?: true;
 }
-
-/** Commits synchronously, or aborts if passed ABORT. */
-type EndTransaction = (result: unknown) => void;
 
 /**
  * Instances with an open transaction. lmdb-js closes its environments at process exit, and would block on these
@@ -39,11 +34,14 @@ function abortAll(): void {
 
 /**
  * Only Node's main thread always emits `exit` before lmdb-js closes its environments. A worker can be terminated without notice,
- * and so can the main thread of another runtime, as in `deno test` and `deno run --watch`.
+ * and so can the main thread of another runtime, as in `deno test` and `deno run --watch`. A helper process ends without closing them.
  */
-function mayStayOpen(): boolean {
+function mayStayOpen(environment: BinaryDatabase): boolean {
   const { deno, bun } = process.versions;
-  return isMainThread && deno === undefined && bun === undefined && OPEN.size <= JOINED_STORES_MAX;
+  return (
+    (environment instanceof HelperEnvironment || (isMainThread && deno === undefined && bun === undefined)) &&
+    OPEN.size <= JOINED_STORES_MAX
+  );
 }
 
 export class BatchedCommits {
@@ -119,7 +117,7 @@ export class BatchedCommits {
       if (this.#frozenEnds !== null && this.#changes.length > (this.#frozenEnds.at(-1) ?? 0)) {
         this.#frozenEnds.push(this.#changes.length);
       }
-      if ((this.#sizeBytes >= JOINED_BYTES_MAX && !this.#isHeld) || !mayStayOpen()) {
+      if ((this.#sizeBytes >= JOINED_BYTES_MAX && !this.#isHeld) || !mayStayOpen(this.#environment)) {
         this.commit();
       }
     }
@@ -132,7 +130,7 @@ export class BatchedCommits {
       return work();
     } catch (error) {
       this.#changes.length = length;
-      this.#finish(loadLmdb().ABORT);
+      this.#finish("abort");
       this.#resume();
       throw error;
     }
@@ -179,10 +177,10 @@ export class BatchedCommits {
       this.#resume();
       const bytes = this.#sizeBytes;
       this.#takeChanges();
-      this.#finish(undefined);
+      this.#finish("commit");
       this.#onCommitted(bytes);
-    } else if (!mayStayOpen()) {
-      this.#finish(loadLmdb().ABORT);
+    } else if (!mayStayOpen(this.#environment)) {
+      this.#finish("abort");
     }
   }
 
@@ -190,10 +188,10 @@ export class BatchedCommits {
   abort(): void {
     this.#isHeld = false;
     this.#takeChanges();
-    this.#finish(loadLmdb().ABORT);
+    this.#finish("abort");
   }
 
-  #finish(result: unknown): void {
+  #finish(how: Parameters<EndTransaction>[0]): void {
     const end = this.#end;
     if (end === undefined) {
       return;
@@ -203,23 +201,16 @@ export class BatchedCommits {
       mainProcess().off("exit", abortAll);
     }
     this.#end = undefined;
-    end(result);
+    end(how);
   }
 
-  /** lmdb-js keeps a transaction open until the promise returned by its callback settles. */
   #begin(): EndTransaction {
-    let end: EndTransaction | undefined;
-    this.#environment.transactionSync(() => ({
-      // biome-ignore lint/suspicious/noThenProperty: a promise would commit in a later microtask, and a read cannot wait for that
-      then: (settle: EndTransaction): void => {
-        end = settle;
-      },
-    }));
+    const end = this.#environment.beginTransaction();
     // Not permanently, because a test runner loads this module once for each file.
     if (OPEN.size === 0) {
       mainProcess().prependListener("exit", abortAll);
     }
     OPEN.add(this);
-    return mustExist(end, "the end of a transaction of lmdb-js");
+    return end;
   }
 }

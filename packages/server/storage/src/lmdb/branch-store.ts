@@ -20,7 +20,6 @@ import {
 import { decodeEntry, type Entry } from "@kvorum/raft";
 import type { Branch, BranchStore } from "@kvorum/replica";
 import { syncDirectory } from "@kvorum/runtime/platform";
-import type { Database } from "lmdb";
 import { checkBranch, compareBranches } from "../check-branch.ts";
 import { checkedBody, withChecksum } from "../checksummed.ts";
 import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
@@ -28,10 +27,9 @@ import { commitErrorOf, diskErrorFrom } from "../disk/disk-error.ts";
 import { DISK_BYTES_PER_ENTRY_BYTE, NEW_ENVIRONMENT_BYTES } from "../limits.ts";
 import { StoreStatus } from "../store-status.ts";
 import { DATA_FILE, isCutShort } from "./data-file.ts";
-import { BINARY, type BinaryDatabase, closeEnvironment, openEnvironment } from "./environment.ts";
+import type { BinaryDatabase, Table } from "./database.ts";
+import { BINARY, closeEnvironment, openEnvironment } from "./environment.ts";
 import { ENTRY_KEY_END, entryKeyFromIndex } from "./log-keys.ts";
-
-type Table = Database<Uint8Array, Uint8Array>;
 
 /** Valid only inside its callback. The bytes must not be modified until the batch has resolved. */
 export interface Batch {
@@ -47,8 +45,8 @@ const BATCH: Batch = {
 
 interface Tables {
   readonly environment: BinaryDatabase;
-  readonly branches: Database<Uint8Array, Uint8Array>;
-  readonly entries: Database<Uint8Array, Uint8Array>;
+  readonly branches: Table;
+  readonly entries: Table;
 }
 
 export class LmdbBranchStore implements BranchStore {

@@ -1,17 +1,19 @@
 // Opens and closes an LMDB environment with the settings that all stores share.
-import { join } from "node:path";
+import { join, resolve } from "node:path";
+import { mustExist } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
-import type { RootDatabase } from "lmdb";
+import type { RootDatabaseOptionsWithPath } from "lmdb";
 import { IS_DENO_TEST } from "../deno-test.ts";
 import { diskErrorFrom } from "../disk/disk-error.ts";
 import { PAGE_SIZE_BYTES } from "../limits.ts";
 import { checkDataFile } from "./data-file.ts";
+import type { BinaryDatabase, EndTransaction } from "./database.ts";
+import { HelperEnvironment } from "./helper/helper-environment.ts";
+import { needsHelper } from "./helper/helper-process.ts";
 import { loadLmdb } from "./load-lmdb.ts";
 
 /** Binary keys in memcmp order, binary values: the same encodings for every database of an environment. */
 export const BINARY = { encoding: "binary", keyEncoding: "binary" } as const;
-
-export type BinaryDatabase = RootDatabase<Uint8Array, Uint8Array>;
 
 export interface EnvironmentOptions {
   readonly directory: string;
@@ -28,21 +30,38 @@ export interface EnvironmentOptions {
  * @throws KvorumError disk_full, disk_failed — an operating system error
  */
 export function openEnvironment(options: EnvironmentOptions): BinaryDatabase {
-  const { open } = loadLmdb();
   try {
     checkDataFile(join(options.directory, "data.mdb"));
-    return open({
-      path: options.directory,
+    const settings = {
+      path: resolve(options.directory),
       noSubdir: false,
       pageSize: PAGE_SIZE_BYTES,
       overlappingSync: false,
       noSync: options.noSync,
       readOnly: options.readOnly ?? false,
-      ...BINARY,
-    });
+    };
+    return needsHelper() ? new HelperEnvironment(settings) : openInThread(settings);
   } catch (error) {
     throw diskErrorFrom(error, { attempt: "open LMDB", directory: options.directory });
   }
+}
+
+function openInThread(settings: RootDatabaseOptionsWithPath): BinaryDatabase {
+  const { open, ABORT } = loadLmdb();
+  const root = open<Uint8Array, Uint8Array>({ ...settings, ...BINARY });
+  // lmdb-js keeps a transaction open until the promise returned by its callback settles.
+  const beginTransaction = (): EndTransaction => {
+    let settle: ((result: unknown) => void) | undefined;
+    root.transactionSync(() => ({
+      // biome-ignore lint/suspicious/noThenProperty: a promise would commit in a later microtask, and a read cannot wait for that
+      then: (callback: typeof settle): void => {
+        settle = callback;
+      },
+    }));
+    const end = mustExist(settle, "the end of a transaction of lmdb-js");
+    return (how) => end(how === "abort" ? ABORT : undefined);
+  };
+  return Object.assign(root, { beginTransaction });
 }
 
 /** lmdb-js ends its shared read transaction with the global setTimeout. Under `deno test` it gets one that the leak check ignores. */

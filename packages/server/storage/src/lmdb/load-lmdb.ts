@@ -14,30 +14,45 @@ let loaded: typeof Lmdb | undefined;
 /** @throws KvorumError invalid_config — the addon is missing or may not be loaded */
 export function loadLmdb(): typeof Lmdb {
   try {
-    loaded ??= requireLmdb();
+    loaded ??= createLoader()(findLmdbModule()) as typeof Lmdb;
     return loaded;
   } catch (cause) {
-    const [reason] = KvorumError.from(cause).message.split("\n");
-    throw new KvorumError("invalid_config", `a store in a directory needs the native module lmdb: ${reason}`, {
-      cause,
-      remedy:
-        "under Deno, run with --allow-all; with a bundler, keep kvorum external or install lmdb beside the bundle",
-    });
+    throw cause instanceof KvorumError ? cause : lmdbUnavailable(cause);
   }
 }
 
-function requireLmdb(): typeof Lmdb {
+/**
+ * The CommonJS build, which loads faster. It cannot find its addon where jsdom has defined `document`; then the ES module.
+ * @throws KvorumError invalid_config — it is missing
+ */
+export function findLmdbModule(): string {
+  try {
+    const directory = directoryOfLmdb(createLoader());
+    const commonJs = join(directory, "dist", "index.cjs");
+    return "document" in globalThis || !existsSync(commonJs) ? join(directory, "node-index.js") : commonJs;
+  } catch (cause) {
+    throw lmdbUnavailable(cause);
+  }
+}
+
+export function lmdbUnavailable(cause: unknown): KvorumError {
+  const [reason] = KvorumError.from(cause).message.split("\n");
+  return new KvorumError("invalid_config", `a store in a directory needs the native module lmdb: ${reason}`, {
+    cause,
+    remedy: "under Deno, run with --allow-all; with a bundler, keep kvorum external or install lmdb beside the bundle",
+  });
+}
+
+function createLoader(): NodeJS.Require {
   // Never true, which a tool cannot know.
   if (Reflect.has(globalThis, "kvorumIsBeingTraced")) {
     void nameFilesForTracers();
   }
   // The runtime's own loader: a test runner's would run lmdb with fake timers, and bundlers follow an imported createRequire.
   // In a CommonJS bundle import.meta is empty.
-  const load = mainProcess()
+  return mainProcess()
     .getBuiltinModule("node:module")
     .createRequire(import.meta.url ?? __filename);
-  // The ES module, because the CommonJS build cannot find its addon where jsdom has defined `document`.
-  return load(join(directoryOfLmdb(load), "node-index.js"));
 }
 
 function directoryOfLmdb(load: NodeJS.Require): string {

@@ -6,7 +6,7 @@ import type { LineageRecord } from "@kvorum/replica";
 import { decodeHardState, INITIAL_HARD_STATE } from "../hard-state-codec.ts";
 import { decodeLineage, INITIAL_LINEAGE } from "../lineage-codec.ts";
 import { decodeLogBase, INITIAL_LOG_BASE, type LogBaseRecord } from "../log-base.ts";
-import type { BinaryDatabase } from "./environment.ts";
+import type { BinaryDatabase } from "./database.ts";
 import {
   BASE_KEY,
   ENTRY_KEY_END,
@@ -79,7 +79,7 @@ export class LogTree {
       edge === "highest"
         ? { start: ENTRY_KEY_END, end: ENTRY_KEY_START, reverse: true }
         : { start: ENTRY_KEY_START, end: ENTRY_KEY_END };
-    for (const key of this.#database.getKeys({ ...bounds, limit: 1 })) {
+    for (const { key } of this.#database.getRange(bounds)) {
       return createLogIndex(indexFromEntryKey(key));
     }
     return undefined;

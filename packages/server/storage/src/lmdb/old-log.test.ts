@@ -7,7 +7,7 @@ import { PAGE_SIZE_BYTES, TAIL_VERIFIED_ENTRIES } from "../limits.ts";
 import { createTestEntries, createTestHardState } from "../testing/entries.ts";
 import { createTemporaryDirectory } from "../testing/temporary-directory.ts";
 import { writeOldLog } from "../testing/write-old-log.ts";
-import type { BinaryDatabase } from "./environment.ts";
+import type { BinaryDatabase } from "./database.ts";
 import { entryKeyFromIndex, HARD_STATE_KEY } from "./log-keys.ts";
 import { openOldLog } from "./old-log.ts";
 

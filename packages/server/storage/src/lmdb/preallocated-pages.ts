@@ -8,7 +8,7 @@ import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { padFile } from "../disk/pad-file.ts";
 import type { AssertHeld } from "../disk/synced-file.ts";
 import { COMMIT_PAGES, PAGE_SIZE_BYTES, SPARE_BYTES_MAX, SPARE_BYTES_MIN } from "../limits.ts";
-import type { BinaryDatabase } from "./environment.ts";
+import type { BinaryDatabase } from "./database.ts";
 
 /** The size of a commit's changes. */
 export interface CommitSize {

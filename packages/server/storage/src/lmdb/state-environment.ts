@@ -8,7 +8,6 @@ import { compareBytes, type KvorumError, sharedCopy } from "@kvorum/base";
 import type { StateReader, StateTable } from "@kvorum/kv";
 import { type StateUsage, stateCorrupt } from "@kvorum/replica";
 import { realTime } from "@kvorum/runtime";
-import type { Database, RangeOptions, Transaction } from "lmdb";
 import { BackgroundFlush } from "../disk/background-flush.ts";
 import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { diskErrorFrom } from "../disk/disk-error.ts";
@@ -18,7 +17,8 @@ import { TABLES } from "../snapshot-rows.ts";
 import { BatchedCommits } from "./batched-commits.ts";
 import { copyDataFile } from "./copy-data-file.ts";
 import { DATA_FILE } from "./data-file.ts";
-import { type BinaryDatabase, closeEnvironment, openEnvironment, prepareRead } from "./environment.ts";
+import type { BinaryDatabase, RangeOptions, ReadTransaction, Table } from "./database.ts";
+import { closeEnvironment, openEnvironment, prepareRead } from "./environment.ts";
 import { PreallocatedPages } from "./preallocated-pages.ts";
 import { verifiedValue, withRowChecksum } from "./row-checksum.ts";
 import { markCorrupt } from "./state-directories.ts";
@@ -38,7 +38,7 @@ const COPIED_ENCODING: { readonly encoder: object; readonly keyEncoder: object }
   },
 };
 
-type Tables = Readonly<Record<StateTable, Database<Uint8Array, Uint8Array>>>;
+type Tables = Readonly<Record<StateTable, Table>>;
 type RangeBounds = Parameters<StateReader["range"]>[1];
 
 /** Format 3 has other table names than format 2, whose rows have no checksums. */
@@ -56,7 +56,7 @@ export interface StateEnvironmentOptions {
 
 /** One use of a read transaction, which lmdb-js may share among several. */
 export interface SnapshotHandle {
-  readonly transaction: Transaction;
+  readonly transaction: ReadTransaction;
   readonly openedAtMs: number;
   /** The snapshot is closed when the file grows past this. */
   readonly usedBytesMax: number;
@@ -382,9 +382,7 @@ function corruptionIn(directory: string, message: string): KvorumError {
 }
 
 function hasTable(environment: BinaryDatabase, name: string): boolean {
-  // lmdb-js's types omit `create`, and the undefined result for a missing table.
-  const options = { name, create: false, ...COPIED_ENCODING };
-  return (environment.openDB(options) as unknown) !== undefined;
+  return environment.openDB({ name, create: false, ...COPIED_ENCODING }) !== undefined;
 }
 
 function openTables(environment: BinaryDatabase, suffix: string): Tables {

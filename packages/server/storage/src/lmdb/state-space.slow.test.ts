@@ -18,7 +18,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { STATE_SNAPSHOTS_MAX } from "../limits.ts";
 import { createTemporaryDirectory } from "../testing/temporary-directory.ts";
-import { closeEnvironment, openEnvironment } from "./environment.ts";
+import { BINARY, closeEnvironment, openEnvironment } from "./environment.ts";
 import { isStateIntact } from "./scrub.ts";
 import { type DirectoryEnd, markCorrupt, StateDirectories } from "./state-directories.ts";
 import { LmdbStateStore } from "./state-store.ts";
@@ -166,7 +166,7 @@ test("state format: rows without checksums are read, and rewritten with them in 
   const { stateDirectory } = await StateDirectories.open(directory, "closed", isStateIntact);
   const environment = openEnvironment({ directory: stateDirectory, noSync: true });
   for (const name of ["records", "meta"]) {
-    environment.openDB({ name, encoding: "binary", keyEncoding: "binary" }).putSync(keyOf(800), Uint8Array.of(5));
+    await environment.openDB({ name, ...BINARY }).put(keyOf(800), Uint8Array.of(5));
   }
   await closeEnvironment(environment);
   const { store, expected, rows, during, untilRewritten } = await open(directory);

@@ -3,7 +3,8 @@ import type { Entry, HardState } from "@kvorum/raft";
 import type { LineageRecord } from "@kvorum/replica";
 import { encodeHardState } from "../hard-state-codec.ts";
 import { encodeLineage } from "../lineage-codec.ts";
-import { type BinaryDatabase, openEnvironment } from "../lmdb/environment.ts";
+import type { BinaryDatabase } from "../lmdb/database.ts";
+import { openEnvironment } from "../lmdb/environment.ts";
 import { BASE_KEY, entryKeyFromIndex, HARD_STATE_KEY, LINEAGE_KEY } from "../lmdb/log-keys.ts";
 import { encodeLogBase, type LogBaseRecord } from "../log-base.ts";
 
@@ -21,18 +22,18 @@ export async function writeOldLog(
   damage: (database: BinaryDatabase) => void = () => {},
 ): Promise<void> {
   const database = openEnvironment({ directory, noSync: false });
-  database.transactionSync(() => {
-    void database.put(HARD_STATE_KEY, encodeHardState(hardState));
-    if (lineage !== undefined) {
-      void database.put(LINEAGE_KEY, encodeLineage(lineage));
-    }
-    if (base !== undefined) {
-      void database.put(BASE_KEY, encodeLogBase(base));
-    }
-    for (const { index, frame } of entries) {
-      void database.put(entryKeyFromIndex(index), frame);
-    }
-    damage(database);
-  });
+  const end = database.beginTransaction();
+  void database.put(HARD_STATE_KEY, encodeHardState(hardState));
+  if (lineage !== undefined) {
+    void database.put(LINEAGE_KEY, encodeLineage(lineage));
+  }
+  if (base !== undefined) {
+    void database.put(BASE_KEY, encodeLogBase(base));
+  }
+  for (const { index, frame } of entries) {
+    void database.put(entryKeyFromIndex(index), frame);
+  }
+  damage(database);
+  end("commit");
   await database.close();
 }
