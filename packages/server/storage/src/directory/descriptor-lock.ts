@@ -1,8 +1,9 @@
 // A lock that belongs to one file descriptor of a directory (flock).
 //
 // LMDB's locks belong to the process, which loses them when it closes any descriptor of their file, as a program does that copies its
-// own store. They do not exclude threads either: lmdb-js gives all threads of a process one environment per file, and threads that open
-// and close it at the same time can break it. So this lock is taken before LMDB is opened.
+// own store. And processes must not race for them: the last one to close an environment destroys its mutexes, and one that is opening it
+// at that moment does not initialize them again. Each of its transactions then fails, which lmdb-js reports as "No transaction to renew".
+// So this lock is taken before LMDB is opened.
 //
 // Node has no call for it. macOS takes it as a flag of open. On Linux the program `flock` takes it on an inherited descriptor, and it
 // stays with the descriptor when that program ends. Deno calls the C library. On Windows LMDB's own locks already belong to a handle.
