@@ -1,7 +1,8 @@
 // Embedded stores that are left open under test runners, and those that several threads or processes use at once.
+// KVORUM_RUNNER_ROUNDS=20 repeats the parallel runners, each time on a new store.
 // @module-tag full
 import { once } from "node:events";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
@@ -11,11 +12,25 @@ import { INSTALL_TIMEOUT_MS, InstalledProject } from "./installed-project.ts";
 const JEST = ["node", "--experimental-vm-modules", "node_modules/jest/bin/jest.js", "--no-watchman", "--runInBand"];
 const VITEST = ["node", "node_modules/vitest/vitest.mjs", "run", "--globals", "--no-file-parallelism"];
 
+const ROUNDS = Array.from({ length: Number(process.env.KVORUM_RUNNER_ROUNDS ?? 1) }, (_, index) => index + 1);
+const BUN_PACKAGE = `@oven/bun-${process.platform}-${process.arch === "arm64" ? "aarch64" : process.arch}`;
+const NODE_PACKAGE = `node-${process.platform}-${process.arch}`;
+const TOOLS = [
+  "jest@30",
+  "vitest@5",
+  "next@16",
+  "react@19",
+  "react-dom@19",
+  `${BUN_PACKAGE}@1.5`,
+  `node20@npm:${NODE_PACKAGE}@20`,
+];
+const NEXT_WORKERS = 4;
+
 const tarballs = new InstalledProject();
 let project: InstalledProject;
 
 beforeAll(async () => {
-  project = await InstalledProject.create(await tarballs.pack(), "jest@30", "vitest@5");
+  project = await InstalledProject.create(await tarballs.pack(), ...TOOLS);
   write("jest.config.json", '{ "transform": {} }');
 }, INSTALL_TIMEOUT_MS);
 
@@ -85,7 +100,7 @@ test("jest: each file that shares a store gets its own classes and its own fake 
   expect(await project.mustRun(...JEST, ...writeTestFiles("realms", body))).toContain("2 passed");
 });
 
-test.for([
+const PARALLEL_RUNNERS = [
   [
     "deno",
     [DENO, "test", "-A", "--no-check", "--parallel"],
@@ -94,21 +109,26 @@ test.for([
   ["jest", [...JEST.slice(0, -1), "--maxWorkers=2"], ""],
   ["vitest-forks", [...VITEST.slice(0, -1), "--maxWorkers=2", "--pool=forks"], ""],
   ["vitest-threads", [...VITEST.slice(0, -1), "--maxWorkers=2", "--pool=threads"], ""],
-] as const)("%s: files that run in parallel share a store", async ([runner, words, head]) => {
-  const name = `parallel-${runner}`;
-  const body = `${head} for (let number = 0; number < 50; number++) test("counts " + number, async () => {
+] as const;
+
+test.for(ROUNDS.flatMap((round) => PARALLEL_RUNNERS.map(([runner, ...rest]) => [runner, round, ...rest] as const)))(
+  "%s, round %i: files that run in parallel share a store",
+  async ([runner, round, words, head]) => {
+    const name = `parallel-${runner}-${round}`;
+    const body = `${head} for (let number = 0; number < 50; number++) test("counts " + number, async () => {
     await kv.atomic().sum(["count"], 1n).commit();
     await kv.get(["count"]);
   }, 60_000);`;
-  await project.mustRun("env", "DENO_JOBS=2", ...words, ...writeTestFiles(name, body));
-  expect(await readCount(name)).toBe("100");
-});
+    await project.mustRun("env", "DENO_JOBS=2", ...words, ...writeTestFiles(name, body));
+    expect(await readCount(name)).toBe("100");
+  },
+);
 
-test("deno serve --parallel: every thread has the same data", async () => {
+test.for(ROUNDS)("deno serve --parallel, round %i: every thread has the same data", async (round) => {
   write(
     "server.mjs",
     `import "kvorum/register";
-    const kv = await Deno.openKv("served.db");
+    const kv = await Deno.openKv("served-${round}.db");
     await kv.atomic().sum(["starts"], 1n).commit();
     for await (const [{ value }] of kv.watch([["starts"]])) if (value >= 2) break;
     console.log("starts: " + (await kv.get(["starts"])).value);
@@ -126,4 +146,74 @@ test("deno serve --parallel: every thread has the same data", async () => {
   }
   await exited;
   expect(reports).toEqual(["starts: 2", "starts: 2"]);
+});
+
+test.for(ROUNDS)("next build, round %i: four workers render pages from one store", async (round) => {
+  const path = join(project.directory, `next-${round}`);
+  const ids = Array.from({ length: 2 * NEXT_WORKERS }, (_, id) => String(id));
+  mkdirSync(join(project.directory, "site", "app", "[id]"), { recursive: true });
+  const experimental = { cpus: NEXT_WORKERS, staticGenerationMinPagesPerWorker: 1, staticGenerationMaxConcurrency: 1 };
+  write("site/next.config.mjs", `export default ${JSON.stringify({ experimental })};`);
+  write("site/app/layout.jsx", "export default ({ children }) => <html><body>{children}</body></html>;");
+  write(
+    "site/app/[id]/page.jsx",
+    `import { openKv } from "kvorum";
+    const kv = await openKv();
+    export const generateStaticParams = () => ${JSON.stringify(ids.map((id) => ({ id })))};
+    export default async function Page() {
+      await kv.atomic().sum(["pages"], 1n).set(["worker", process.pid], true).commit();
+      return <p>{(await kv.get(["title"])).value}</p>;
+    }`,
+  );
+  const inStore = (code: string): Promise<string> =>
+    project.mustRun(
+      "node",
+      "--input-type=module",
+      "-e",
+      `const kv = await (await import("kvorum")).openKv("${path}"); ${code}`,
+    );
+  await inStore(`await kv.set(["title"], "round ${round}");`);
+  await project.mustRun(
+    "env",
+    "NEXT_TELEMETRY_DISABLED=1",
+    `KVORUM_KV_PATH=${path}`,
+    "node",
+    "node_modules/next/dist/bin/next",
+    "build",
+    "site",
+  );
+  for (const id of ids) {
+    expect(readFileSync(join(project.directory, "site/.next/server/app", `${id}.html`), "utf8")).toContain(
+      `<p>round ${round}</p>`,
+    );
+  }
+  const counts = `const workers = await Array.fromAsync(kv.list({ prefix: ["worker"] }));
+    process.stdout.write((await kv.get(["pages"])).value + " pages, " + workers.length + " workers");`;
+  expect(await inStore(counts)).toBe(`${ids.length} pages, ${NEXT_WORKERS} workers`);
+});
+
+const RUNTIMES = {
+  Node: ["node"],
+  "Node 20": ["node_modules/node20/bin/node"],
+  Deno: [DENO, "run", "-A"],
+  Bun: ["env", "DO_NOT_TRACK=1", join("node_modules", BUN_PACKAGE, "bin", "bun"), "--no-install"],
+};
+
+test.for(Object.entries(RUNTIMES))("a holder in %s serves the other runtimes", async ([holderName, holderWords]) => {
+  write(
+    "count.mjs",
+    `const kv = await (await import("kvorum")).openKv(process.argv[2], { timeoutMs: 60000 });
+    await kv.atomic().sum(["count"], 1n).commit();
+    console.log("count " + (await kv.get(["count"])).value);
+    if (process.argv[3] === "stay") process.stdin.resume();`,
+  );
+  const holder = project.start([...holderWords, "count.mjs", `held-by-${holderName}`, "stay"]);
+  onTestFinished(() => void holder.kill("SIGKILL"));
+  await once(holder.stdout, "data");
+  let count = 1;
+  for (const [name, words] of Object.entries(RUNTIMES)) {
+    const isRefused = process.platform === "linux" && [name, holderName].toSorted().join() === "Bun,Node 20";
+    const { output } = await project.run([...words, "count.mjs", `held-by-${holderName}`]);
+    expect(output, name).toContain(isRefused ? "use Node 22 or newer" : `count ${++count}`);
+  }
 });

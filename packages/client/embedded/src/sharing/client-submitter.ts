@@ -7,7 +7,7 @@ import { realTime } from "@kvorum/runtime";
 import type { Submitter } from "@kvorum/sdk";
 import { CommitSequence, pause, SYSTEM_CLOCK } from "@kvorum/sdk/remote";
 import { CLIENT_TICK_MS, RETRY_PAUSE_MS_MAX, SHARING_VERSION } from "../limits.ts";
-import { findAddress, mayUseSockets, randomHex } from "./holder-address.ts";
+import { findAddress, mayUseSockets, randomHex, socketPathsOf } from "./holder-address.ts";
 import { HolderConnection } from "./holder-connection.ts";
 import { describeSilence, findObstacle } from "./obstacles.ts";
 import { type Failure, type Link, Takeover } from "./takeover.ts";
@@ -173,9 +173,13 @@ export class ClientSubmitter implements Submitter {
     if (typeof address !== "object" || address.version !== SHARING_VERSION || !mayUseSockets()) {
       return false;
     }
+    const [socketPath] = socketPathsOf(address);
+    if (socketPath === undefined) {
+      return false;
+    }
     const whySilent = describeSilence(this.#store.path, address.pid);
     const onConnect = (): void => this.#takeover.attemptWaits({ kind: "busy", message: whySilent });
-    const connection = new HolderConnection({ address, whySilent, onConnect, events: this.#takeover });
+    const connection = new HolderConnection({ address, socketPath, whySilent, onConnect, events: this.#takeover });
     this.#connection = connection;
     if (!(await connection.accepted) || this.#isClosed) {
       return false;

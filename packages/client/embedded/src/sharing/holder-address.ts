@@ -18,14 +18,17 @@ export interface HolderAddress {
   /** Abstract sockets exist only within their network namespace. Empty where the system has none. */
   readonly network: string;
   readonly name: string;
+  /** The lengths with which the holder listens on an abstract name. */
+  readonly nameLengths: readonly number[];
   readonly clientSecret: string;
   readonly holderSecret: string;
   /** Why the holder does not listen. */
   readonly problem?: string | undefined;
 }
 
-/** Some runtimes pad an abstract name to this length, and others do not. */
-const ABSTRACT_NAME_BYTES = 107;
+/** The length of an abstract name is part of it. Node 20 pads every name to the longest, and Bun refuses that one. */
+const LONGEST_NAME_BYTES = 108;
+const BUN_NAME_BYTES = 107;
 const NAME = /^[0-9a-f]{32}$/;
 
 export function createAddress(directory: string): HolderAddress {
@@ -35,25 +38,39 @@ export function createAddress(directory: string): HolderAddress {
     storeId: findStoreId(directory) ?? "",
     network: readNetworkNamespace(),
     name: randomHex(),
+    nameLengths: ownNameLengths(),
     clientSecret: randomHex(),
     holderSecret: randomHex(),
   };
 }
 
-/** macOS allows 104 bytes, of which its TMPDIR may take any number. */
-export function socketPathOf({ name }: Pick<HolderAddress, "name">, platform = process.platform): string {
+/** The holder's sockets that this runtime can use. macOS allows 104 bytes, of which its TMPDIR may take any number. */
+export function socketPathsOf(
+  { name, nameLengths }: Pick<HolderAddress, "name" | "nameLengths">,
+  platform = process.platform,
+): readonly string[] {
   if (platform === "linux") {
-    return `\0kvorum-${name}`.padEnd(ABSTRACT_NAME_BYTES, "-");
+    const lengths = ownNameLengths().filter((length) => nameLengths.includes(length));
+    return lengths.map((length) => `\0kvorum-${name}`.padEnd(length, "-"));
   }
-  return platform === "win32" ? `\\\\.\\pipe\\kvorum-${name}` : `/tmp/kvorum-${name}.sock`;
+  return [platform === "win32" ? `\\\\.\\pipe\\kvorum-${name}` : `/tmp/kvorum-${name}.sock`];
+}
+
+function ownNameLengths(): readonly number[] {
+  if ("bun" in process.versions) {
+    return [BUN_NAME_BYTES];
+  }
+  return Number.parseInt(process.versions.node, 10) < 22 ? [LONGEST_NAME_BYTES] : [LONGEST_NAME_BYTES, BUN_NAME_BYTES];
 }
 
 /** Precondition: this thread holds the lock. */
 export function writeAddress(directory: string, address: HolderAddress): void {
   const previous = findAddress(directory);
   // A holder that was killed leaves its socket's file.
-  if (typeof previous === "object" && previous.name !== address.name && socketPathOf(previous).startsWith("/")) {
-    rmSync(socketPathOf(previous), { force: true });
+  const isOther =
+    typeof previous === "object" && previous.version === SHARING_VERSION && previous.name !== address.name;
+  for (const path of isOther ? socketPathsOf(previous).filter((it) => it.startsWith("/")) : []) {
+    rmSync(path, { force: true });
   }
   removeAddress(directory);
   writeFileSync(addressFileIn(directory), JSON.stringify(address), { flag: "wx", mode: 0o600 });
@@ -75,7 +92,8 @@ export function findAddress(directory: string): HolderAddress | "denied" | undef
       return undefined;
     }
     const address: HolderAddress = JSON.parse(readFileSync(addressFileIn(directory), { encoding: "utf8", flag: "r+" }));
-    const isValid = address.version !== SHARING_VERSION || NAME.test(address.name);
+    const isValid =
+      address.version !== SHARING_VERSION || (NAME.test(address.name) && Array.isArray(address.nameLengths));
     return isValid && address.storeId === findStoreId(directory) ? address : undefined;
   } catch (error) {
     return codeOf(error) === "EACCES" || codeOf(error) === "EPERM" ? "denied" : undefined;

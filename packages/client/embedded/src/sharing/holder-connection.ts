@@ -12,7 +12,7 @@ import {
 } from "@kvorum/protocol/session";
 import { realTime } from "@kvorum/runtime";
 import { CHUNK_TIMEOUT_MS } from "../limits.ts";
-import { type HolderAddress, isSecret, socketPathOf } from "./holder-address.ts";
+import { type HolderAddress, isSecret } from "./holder-address.ts";
 import { decodeStateChunk, MESSAGE, MessageSocket } from "./message-socket.ts";
 import type { Failure, Link } from "./takeover.ts";
 
@@ -25,6 +25,7 @@ export interface LinkEvents {
 
 export interface HolderConnectionOptions {
   readonly address: HolderAddress;
+  readonly socketPath: string;
   readonly whySilent: string;
   /** The kernel has accepted the connection, so the holder exists. It may be blocked. */
   readonly onConnect: () => void;
@@ -42,10 +43,10 @@ export class HolderConnection implements Link {
   #phase: "connecting" | "accepted" | "started" | "closed" = "connecting";
   #failure: Failure | undefined;
 
-  constructor({ address, whySilent, onConnect, events }: HolderConnectionOptions) {
+  constructor({ address, socketPath, whySilent, onConnect, events }: HolderConnectionOptions) {
     this.whySilent = whySilent;
     this.#events = events;
-    this.#socket = new MessageSocket(connect(socketPathOf(address), onConnect), {
+    this.#socket = new MessageSocket(connect(socketPath, onConnect), {
       onMessage: (kind, body) => {
         if (this.#phase !== "connecting") {
           this.#receive(kind, body);

@@ -11,13 +11,14 @@ import {
   PAUSE_IDLE_POLLS,
   PAUSE_POLL_INTERVAL_MS,
 } from "../limits.ts";
+import { returnFilesToOwner } from "./file-owner.ts";
 import {
   createAddress,
   findAddress,
   type HolderAddress,
   mayUseSockets,
   removeAddress,
-  socketPathOf,
+  socketPathsOf,
   writeAddress,
 } from "./holder-address.ts";
 import { ServedClient, type ServedStore } from "./served-client.ts";
@@ -28,7 +29,7 @@ type Work = (store: ServedStore) => void;
 export class HolderServer {
   readonly #directory: string;
   readonly #clients = new Set<ServedClient>();
-  #listening: { readonly server: Server; readonly timer: NodeJS.Timeout; address: HolderAddress } | undefined;
+  #listening: { readonly servers: Server[]; readonly timer: NodeJS.Timeout; address: HolderAddress } | undefined;
   #isLockHeld = (): boolean => false;
   #store: ServedStore | undefined;
   /** What waits for the store to open, or for a pause to end. Undefined while clients are served. */
@@ -50,26 +51,25 @@ export class HolderServer {
       return; // The store is reopened for a repair.
     }
     const address = createAddress(this.#directory);
-    const server = createServer((socket) => this.#accept(socket, address));
+    const servers: Server[] = [];
     const timer = realTime.setInterval(() => this.#publish(), ADDRESS_CHECK_INTERVAL_MS).unref();
-    const listening = { server, timer, address };
+    const listening = { servers, timer, address };
     this.#listening = listening;
     const onProblem = (error: unknown): void => {
-      // A listening server also reports a connection that it could not accept.
-      if (!server.listening) {
-        listening.address = { ...address, problem: KvorumError.from(error).message.replaceAll("\0", "") };
-        this.#publish();
-      }
+      listening.address = { ...address, problem: KvorumError.from(error).message.replaceAll("\0", "") };
+      this.#publish();
     };
     try {
-      if (mayUseSockets()) {
+      if (!mayUseSockets()) {
+        throw new Error("Deno needs --allow-all for it");
+      }
+      for (const path of socketPathsOf(address)) {
+        const server = createServer((socket) => this.#accept(socket, address));
+        servers.push(server);
+        // A listening server also reports a connection that it could not accept.
+        server.on("error", (error) => server.listening || onProblem(error));
         // Without `exclusive`, the primary of node:cluster would listen in place of its worker.
-        server
-          .on("error", onProblem)
-          .listen({ path: socketPathOf(address), exclusive: true })
-          .unref();
-      } else {
-        onProblem(new Error("Deno needs --allow-all for it"));
+        server.listen({ path, exclusive: true }).unref();
       }
     } catch (error) {
       onProblem(error);
@@ -81,6 +81,7 @@ export class HolderServer {
   serve(store: ServedStore): void {
     if (this.#store === undefined) {
       this.#store = store;
+      returnFilesToOwner(this.#directory);
       this.#resume();
     }
   }
@@ -97,6 +98,7 @@ export class HolderServer {
     try {
       if (this.#isLockHeld()) {
         removeAddress(this.#directory);
+        returnFilesToOwner(this.#directory);
       }
     } catch {
       // The next holder replaces the file.
@@ -106,14 +108,16 @@ export class HolderServer {
   /** Called after the lock is released, so that the clients find it free. */
   close(): void {
     realTime.clearInterval(this.#listening?.timer);
-    this.#listening?.server.close();
+    for (const server of this.#listening?.servers ?? []) {
+      server.close();
+    }
     this.#listening = undefined;
     for (const client of this.#clients) {
       client.close();
     }
   }
 
-  /** Also restores a file that a clean-up or a checkout has removed or replaced. */
+  /** Also restores a file that a clean-up or a checkout has removed or replaced, and covers the files that were created meanwhile. */
   #publish(): void {
     const address = this.#listening?.address;
     try {
@@ -122,6 +126,7 @@ export class HolderServer {
       if (address !== undefined && !isCurrent && this.#isLockHeld()) {
         writeAddress(this.#directory, address);
       }
+      returnFilesToOwner(this.#directory);
     } catch {
       // The disk is full. The store works without clients until the next check.
     }

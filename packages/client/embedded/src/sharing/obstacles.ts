@@ -1,7 +1,7 @@
 // Says why a locked store's holder cannot be reached. The messages include the remedy, because test runners print only the message.
 import type { KvorumError } from "@kvorum/base";
 import { SHARING_VERSION } from "../limits.ts";
-import { findAddress, mayUseSockets, readNetworkNamespace } from "./holder-address.ts";
+import { findAddress, mayUseSockets, readNetworkNamespace, socketPathsOf } from "./holder-address.ts";
 import type { Obstacle } from "./takeover.ts";
 
 const SERVE_FROM_A_NODE = "or serve the data from a node: kvorum backup --embedded, then kvorum up --restore";
@@ -9,7 +9,7 @@ const SERVE_FROM_A_NODE = "or serve the data from a node: kvorum backup --embedd
 /** @param path as the program has named the store */
 export function describeSilence(path: string, pid: number): string {
   const causes =
-    "it may be in a synchronous call such as spawnSync, at a breakpoint, suspended, or recovering a long log";
+    "it may be in a synchronous call such as spawnSync or prompt(), at a breakpoint, suspended, or recovering a long log";
   return `${path} is held by ${holderOf(pid)}, which does not answer; ${causes}; let it continue, or raise timeoutMs`;
 }
 
@@ -41,6 +41,9 @@ function findRefusal(directory: string, isEarlierRelease: boolean): string | und
   }
   if (!mayUseSockets()) {
     return "and this program may not connect to it; run Deno with --allow-all, or close the store there";
+  }
+  if (socketPathsOf(address).length === 0) {
+    return "and Bun and Node 20 cannot connect to each other; use Node 22 or newer, or close the store there";
   }
   const network = readNetworkNamespace();
   return network !== "" && address.network !== "" && network !== address.network

@@ -1,20 +1,34 @@
 // Holders and clients with real sockets. test/clients/life-cycle covers exits and kills at random moments.
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  chownSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { mustExist } from "@kvorum/base";
 import { openLmdbStores } from "@kvorum/storage";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { openKv } from "../open-kv.ts";
 import { STORE_IDENTITY } from "../store/local-replica.ts";
 import { openFolderReplica, readFolderState } from "../store/local-store.ts";
-import { type HolderAddress, socketPathOf } from "./holder-address.ts";
+import { type HolderAddress, socketPathsOf } from "./holder-address.ts";
 import { MESSAGE, MessageSocket } from "./message-socket.ts";
 
 const OPEN_KV = new URL("../open-kv.ts", import.meta.url);
+const OTHER_USER = 65534;
 
 function createPath(): string {
   const directory = mkdtempSync(join(tmpdir(), "kvorum-sharing-"));
@@ -138,7 +152,7 @@ test("sharing: only the holder's user can read the secret, a wrong one is refuse
   const exchange = (secret: string): Promise<unknown[]> =>
     new Promise((resolve) => {
       const kinds: unknown[] = [];
-      const socket = new MessageSocket(connect(socketPathOf(address)), {
+      const socket = new MessageSocket(connect(mustExist(socketPathsOf(address)[0], "a socket")), {
         onMessage: (kind) => kinds.push(kind),
         onClose: () => resolve(kinds),
       });
@@ -153,9 +167,10 @@ test("sharing: only the holder's user can read the secret, a wrong one is refuse
 test.concurrent.for([
   ["an earlier release", {}, "runs kvorum 0.8.0 or earlier"],
   ["another version", { version: 0 }, "use one release in both"],
+  ["a runtime with other socket names", { nameLengths: [] }, "use Node 22 or newer"],
   ["another network namespace", { network: "net:[1]" }, "is in another network namespace"],
 ] as const)("sharing: a holder of %s is named with the remedy", async ([kind, change, told], { skip }) => {
-  skip("network" in change && process.platform !== "linux", "needs network namespaces");
+  skip(("network" in change || "nameLengths" in change) && process.platform !== "linux", "needs abstract sockets");
   const path = mkdtempSync(join(tmpdir(), "kvorum-sharing-"));
   const kv = await openKv(path);
   const address = addressOf(path);
@@ -174,6 +189,24 @@ test.concurrent.for([
     message: expect.stringContaining(told),
     details: { pid: process.pid },
   });
+});
+
+test("sharing: a store that root has taken over stays usable for its owner", async ({ skip }) => {
+  skip(process.platform !== "linux" || process.getuid?.() !== 0, "needs root on Linux");
+  const [path, outside] = [createPath(), createPath()];
+  mkdirSync(path);
+  chmodSync(dirname(path), 0o755);
+  chownSync(path, OTHER_USER, OTHER_USER);
+  writeFileSync(outside, "");
+  symlinkSync(dirname(outside), join(path, "link"));
+  // The modules are loaded first, since the other user may be unable to read this checkout.
+  const asOwner = `(await openKv(process.argv[1] + "-other")).close(); process.setgid(${OTHER_USER}); process.setuid(${OTHER_USER});`;
+  const root = await start(path, 'await kv.set(["a"], 1)');
+  await end(await start(path, 'await kv.set(["a"], (await kv.get(["a"])).value + 1)', asOwner), "return");
+  await end(root, "kill");
+  await end(await start(path, 'await kv.set(["a"], (await kv.get(["a"])).value + 1)', asOwner), "return");
+  using kv = await openKv(path);
+  expect([(await kv.get(["a"])).value, statSync(outside).uid]).toEqual([3, 0]);
 });
 
 test("sharing: a holder restores its address after a clean-up, and serves a backup", async () => {
@@ -196,7 +229,7 @@ test("sharing: on macOS the socket is a file with a short path, which the next h
   const asMacOs = `const { platform } = process; Object.defineProperty(process, "platform", {
     get: () => (new Error().stack.split("\\n")[2].includes("holder-address") ? "darwin" : platform) });`;
   const holder = await start(path, 'await kv.set(["a"], 1)', asMacOs);
-  const socketPath = socketPathOf(addressOf(path), "darwin");
+  const [socketPath = ""] = socketPathsOf(addressOf(path), "darwin");
   expect([statSync(socketPath).isSocket(), socketPath.length < 104]).toEqual([true, true]);
   await end(await start(path, 'await kv.set(["a"], (await kv.get(["a"])).value + 1)', asMacOs), "return");
   await end(holder, "kill");
@@ -205,5 +238,5 @@ test("sharing: on macOS the socket is a file with a short path, which the next h
 });
 
 test("sharing: on Windows the socket is a named pipe", () => {
-  expect(socketPathOf({ name: "ab" }, "win32")).toBe(String.raw`\\.\pipe\kvorum-ab`);
+  expect(socketPathsOf({ name: "ab", nameLengths: [] }, "win32")).toEqual([String.raw`\\.\pipe\kvorum-ab`]);
 });
