@@ -44,6 +44,8 @@ export const HELPER_IDLE_MS = 2_000;
 export const HELPER_START_TIMEOUT_MS = 30_000;
 /** How often the worker tries that pipe, in ms. */
 export const HELPER_POLL_INTERVAL_MS = 5;
+/** Rows that a worker keeps of one environment, in bytes, so that it need not ask its helper again. */
+export const HELPER_CACHE_BYTES_MAX: number = 8 * 1024 * 1024;
 /** Rows in the first batch of a range that a helper reads. Most ranges have one row, and end at the next. */
 export const HELPER_RANGE_ROWS_MIN = 2;
 /** Each later batch has this many times as many rows. */

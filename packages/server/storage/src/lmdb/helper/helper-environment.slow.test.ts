@@ -77,15 +77,16 @@ test("helper: it outlasts the signals of a shutdown; after a kill its calls fail
   const options = { directory: directory.path, noSync: true };
   const environment = openEnvironment(options);
   await environment.batch(() => environment.put(KEY, KEY));
-  environment.get(KEY);
+  const readRows = () => [...environment.getRange()];
+  readRows();
   const pid = Number(/^\s*(\d+) /m.exec(environment.readerList())?.[1]);
   expect(pid).not.toBe(process.pid);
   if (process.platform !== "win32") {
     process.kill(pid, "SIGTERM");
-    expect(environment.get(KEY)).toEqual(KEY);
+    expect(readRows()).toEqual([{ key: KEY, value: KEY }]);
   }
   process.kill(pid, "SIGKILL");
-  expect(() => environment.get(KEY)).toThrow(expect.objectContaining({ code: "disk_failed" }));
+  expect(readRows).toThrow(expect.objectContaining({ code: "disk_failed" }));
   await closeEnvironment(environment);
   const reopened = openEnvironment(options);
   expect(reopened.get(KEY)).toEqual(KEY);

@@ -1,6 +1,11 @@
-// An LMDB environment that is open in a helper process. A read costs a round trip; writes travel with the next call that has a result.
+// An LMDB environment that is open in a helper process. A read costs a round trip unless its row is cached; writes travel with the next call that has a result.
 import { sharedCopy } from "@kvorum/base";
-import { HELPER_RANGE_BYTES_MAX, HELPER_RANGE_GROWTH, HELPER_RANGE_ROWS_MIN } from "../../limits.ts";
+import {
+  HELPER_CACHE_BYTES_MAX,
+  HELPER_RANGE_BYTES_MAX,
+  HELPER_RANGE_GROWTH,
+  HELPER_RANGE_ROWS_MIN,
+} from "../../limits.ts";
 import type { BinaryDatabase, EndTransaction, RangeOptions, ReadTransaction, Row, Table } from "../database.ts";
 import { HelperProcess } from "./helper-process.ts";
 
@@ -14,23 +19,57 @@ type Batch = readonly [rows: readonly (readonly [key: Uint8Array, value: Uint8Ar
 
 const READER_IDS = new WeakMap<ReadTransaction, number>();
 const NO_KEY = new Uint8Array();
+/** The memory of a map entry and a typed array, roughly. */
+const CACHED_ROW_OVERHEAD_BYTES = 256;
 
 /** Of environments and read transactions. */
 let lastId = 0;
 
+/** The rows that were last read or written, also absent ones. It is never stale, since only the holder of a directory writes there. */
+class RowCache {
+  readonly #values = new Map<string, Uint8Array | null>();
+  #sizeBytes = 0;
+
+  /** @returns null for a row that is known to be absent */
+  find(id: string): Uint8Array | null | undefined {
+    return this.#values.get(id);
+  }
+
+  keep(id: string, value: Uint8Array | null): void {
+    if (this.#sizeBytes > HELPER_CACHE_BYTES_MAX) {
+      this.clear();
+    }
+    this.#sizeBytes += CACHED_ROW_OVERHEAD_BYTES + id.length + (value?.length ?? 0);
+    // A copy, which keeps no larger buffer alive.
+    this.#values.set(id, value && new Uint8Array(value));
+  }
+
+  clear(): void {
+    this.#values.clear();
+    this.#sizeBytes = 0;
+  }
+}
+
 /** Its results are copies, since those of the helper are Buffers. */
 class HelperTable implements Table {
   protected readonly calls: Calls;
+  protected readonly cache: RowCache;
   readonly #name: string | null;
 
-  constructor(calls: Calls, name: string | null) {
+  constructor(calls: Calls, cache: RowCache, name: string | null) {
+    this.cache = cache;
     this.calls = calls;
     this.#name = name;
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
-    const value = this.calls.call("invoke", this.#name, "get", key) as Uint8Array | undefined;
-    return value && sharedCopy(value);
+    const id = this.#idOf(key);
+    let value = this.cache.find(id);
+    if (value === undefined) {
+      value = (this.calls.call("invoke", this.#name, "get", key) as Uint8Array | undefined) ?? null;
+      this.cache.keep(id, value);
+    }
+    return value === null ? undefined : sharedCopy(value);
   }
 
   /** Callers often stop after a row or two, so the batches start small. Precondition: nothing is written meanwhile. */
@@ -67,14 +106,21 @@ class HelperTable implements Table {
 
   put(key: Uint8Array, value: Uint8Array): void {
     this.calls.defer("invoke", this.#name, "putSync", key, value);
+    this.cache.keep(this.#idOf(key), value);
   }
 
   putSync(key: Uint8Array, value: Uint8Array, options: { readonly append: true }): void {
     this.calls.defer("invoke", this.#name, "putSync", key, value, options);
+    this.cache.keep(this.#idOf(key), value);
   }
 
   remove(key: Uint8Array): void {
     this.calls.defer("invoke", this.#name, "removeSync", key);
+    this.cache.keep(this.#idOf(key), null);
+  }
+
+  #idOf(key: Uint8Array): string {
+    return `${this.#name}/${Buffer.from(key.buffer, key.byteOffset, key.length).toString("latin1")}`;
   }
 }
 
@@ -97,7 +143,7 @@ export class HelperEnvironment extends HelperTable implements BinaryDatabase {
       helper.release();
       throw error;
     }
-    super(calls, null);
+    super(calls, new RowCache(), null);
     this.#helper = helper;
     this.#id = id;
   }
@@ -105,12 +151,24 @@ export class HelperEnvironment extends HelperTable implements BinaryDatabase {
   openDB(options: { readonly name: string; readonly create: false }): Table | undefined;
   openDB(options: { readonly name: string }): Table;
   openDB({ name, create }: { readonly name: string; readonly create?: false }): Table | undefined {
-    return this.calls.call("openTable", { name, create }) ? new HelperTable(this.calls, name) : undefined;
+    return this.calls.call("openTable", { name, create }) ? new HelperTable(this.calls, this.cache, name) : undefined;
   }
 
   beginTransaction(): EndTransaction {
     this.calls.defer("begin");
-    return (how) => void (how === "commit" ? this.calls.call("finish", how) : this.calls.defer("finish", how));
+    return (how) => {
+      if (how === "abort") {
+        this.cache.clear();
+        this.calls.defer("finish", how);
+        return;
+      }
+      try {
+        this.calls.call("finish", how);
+      } catch (error) {
+        this.cache.clear();
+        throw error;
+      }
+    };
   }
 
   async batch(work: () => void): Promise<void> {
