@@ -30,7 +30,7 @@ const largeHeap = {
   execArgv: [...nativeModules.execArgv, "--min-semi-space-size=64", "--max-semi-space-size=64", "--single-threaded-gc"],
 };
 
-const QUICK_OUTSIDE_PACKAGES = ["test/*/{archive,routing,replica,faults,tidy,mutants}/**/*.test.ts"];
+const QUICK_OUTSIDE_PACKAGES = ["test/*/{archive,routing,replica,faults,generated,tidy,mutants}/**/*.test.ts"];
 
 // A file that takes two seconds or more stays out of `npm test` by naming its project: `simulation` if it computes, and `slow` if it
 // waits for processes or disks. A result that depends on real time needs `slow`: .ci/run gives `simulation` only spare CPU time.

@@ -114,6 +114,16 @@ const SERVERS = {
 
 export type ServerKind = keyof typeof SERVERS;
 
+/** Those that need only the repository's own packages. */
+export const INSTALLED_KINDS: readonly ServerKind[] = [
+  "Deno.serve",
+  "two servers",
+  "default export",
+  "a queue of requests",
+  "node:http",
+  "Hono",
+];
+
 export interface GeneratedServer {
   readonly title: string;
   readonly runtime: Runtime;
@@ -127,7 +137,8 @@ export interface GeneratedServer {
 
 export function generateServer(seed: number, kinds: readonly ServerKind[]): GeneratedServer {
   const random = createPrng(seed, "server");
-  const pick = <T>(choices: readonly T[]): T => choices[random.integer(0, choices.length - 1)] as T;
+  // The first integer() follows the parity of the seed, as the kind does, so some kinds would have only one runtime.
+  const pick = <T>(choices: readonly T[]): T => choices[Math.floor(random.float() * choices.length)] as T;
   const kind = kinds[seed % kinds.length] as ServerKind;
   const runtime = pick<Runtime>(SERVERS[kind].runtimes);
   const [store, start, job] = [pick(STORES), pick(STARTS), pick(JOBS)];

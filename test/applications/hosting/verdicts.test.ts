@@ -224,3 +224,24 @@ test.for([
   });
   expect([exitCode, stderr]).toEqual([expected, expect.stringContaining(message)]);
 });
+
+test("a request is closed after its response, as in Deno, and a static page needs no call on the cluster", async () => {
+  const { report, problems } = await run({
+    ...DENO,
+    "app.ts": `const kv = await Deno.openKv();
+      const late = { "/url": (request) => request.url, "/headers": (request) => request.headers,
+        "/body": (request) => request.text() };
+      Deno.serve({ hostname: "127.0.0.1" }, (request) => {
+        const read = late[new URL(request.url).pathname];
+        if (read) kv.set(["a"], 1).then(() => read(request));
+        return new Response();
+      });`,
+    "load.ts": script(
+      'workloads: ["url", "headers", "body", "page"].map((name) => work(name, (_, { app }) => app.fetch("/" + name)))',
+    ),
+  });
+  expect(report.functions?.map(({ failed }) => failed)).toEqual([0, 4, 4, 0]);
+  expect(problems.join()).toMatch(/app\.ts:2: TypeError: Request closed.*app\.ts:3: TypeError: Request closed/);
+  expect(problems.join()).not.toContain("page");
+  expect(report.warnings?.join()).toContain("The requests of page made no call on the cluster");
+});

@@ -37,6 +37,20 @@ export const scenario = defineScenario({
   workloads: [{ kind: "function", name: "run", clientRegion: "us-east4", ratePerSecond: 10, run }],
 });`;
 
+/** It names no temporary database, and its application opens a store by a path. */
+const STORE_FILES = {
+  "shop.mjs": `const kv = await Deno.openKv("./shop.db");
+    export const sell = async () => kv.set(["sold"], (await kv.get(["stock"])).value);`,
+  "store.mjs": `import { strict as assert } from "node:assert";
+    import { defineScenario } from "kvorum/scenario";
+    export const scenario = defineScenario({
+      name: "store", topology: "topology.json", duration: "1s", application: () => import("./shop.mjs"),
+      setup: (kv) => kv.set(["stock"], 10),
+      workloads: [{ kind: "function", name: "sell", clientRegion: "us-east4", ratePerSecond: 10, run: (_, { app }) => app.sell() }],
+      teardown: async (kv) => assert.equal((await kv.get(["sold"])).value, 10),
+    });`,
+};
+
 function workloadOf(kind: string): object {
   const fields = {
     kv: { keys: { count: 20 }, mix: { write: 50, eventualRead: 50 } },
@@ -156,6 +170,22 @@ test("application data: concurrent scenarios and scripts, the console and a fail
   await useConsole(workplace, writeScenario(workplace, "long", { ...own, duration: "5m" }));
   await workplace.json("failover", "--to", "europe-west3");
   expect(await contentsOf(workplace, cluster)).toEqual(before);
+});
+
+test("application data: a script's kv follows its application to a store of its own", async () => {
+  await using workplace = new Workplace();
+  const cluster = await startSmallCluster(workplace);
+  using kv = await open(cluster);
+  await kv.set(["stock"], "the application's");
+  for (const [name, source] of Object.entries(STORE_FILES)) {
+    writeFileSync(join(workplace.directory, name), source);
+  }
+  const { checks } = await run(workplace, cluster, "store.mjs");
+  expect(checks.find(({ name }) => name === "script: teardown")).toMatchObject({ ok: true });
+  expect(await Array.fromAsync(kv.list({ prefix: [] }))).toMatchObject([{ value: "the application's" }]);
+  const database = (await kv.listDatabases()).find(({ name }) => name.startsWith("path-"))?.name ?? "";
+  using shop = await open(cluster, { database });
+  expect(await Array.fromAsync(shop.list({ prefix: [] }), ({ value }) => value)).toEqual([10, 10]);
 });
 
 test("application data: a run cleans up after Ctrl-C, and after a killed run", { tags: ["full"] }, async () => {

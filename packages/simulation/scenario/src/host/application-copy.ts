@@ -18,6 +18,7 @@ import {
   SERVER_START_MS_MAX,
 } from "./limits.ts";
 import { loadFailure } from "./load-failure.ts";
+import { IS_DENO } from "./module-hooks.ts";
 import type { ScriptHost } from "./script-host.ts";
 import type { Task } from "./task.ts";
 import { TaskRequests } from "./task-requests.ts";
@@ -130,7 +131,7 @@ export class ApplicationCopy implements Copy, Servers {
         }
       });
     } catch (thrown) {
-      const hasRun = host.stores.mainDatabase !== undefined || host.modules.importedFiles.asApplication.size > 1;
+      const hasRun = !host.stores.isEmpty || host.modules.importedFiles.asApplication.size > 1;
       const progress = this.#hasCalled ? "called" : hasRun ? "evaluated" : "unknown";
       throw loadFailure(`the application did not start in ${this.region}`, thrown, progress);
     } finally {
@@ -163,7 +164,10 @@ export class ApplicationCopy implements Copy, Servers {
     const served = Object(exports).default;
     // That is what `deno serve` runs.
     if (typeof served?.fetch === "function") {
-      this.servers.defaultExport = serverOf((request, info) => served.fetch(request, info), null);
+      this.servers.defaultExport = serverOf((request, info) => served.fetch(request, info), {
+        place: null,
+        closesRequests: IS_DENO,
+      });
     }
     this.exports = this.#withFetch(exports);
   }
@@ -179,7 +183,10 @@ export class ApplicationCopy implements Copy, Servers {
         return appFetch(this, ...values);
       }
       // An exported function of that name is a server's handler only if it is called like one.
-      const server = serverOf((request, info) => own.fetch(request, ...(rest.length > 0 ? rest : [info])), null);
+      const server = serverOf((request, info) => own.fetch(request, ...(rest.length > 0 ? rest : [info])), {
+        place: null,
+        closesRequests: false,
+      });
       return Object.prototype.toString.call(input) === "[object Request]"
         ? appFetch({ connect: async () => server, isOwn: () => false }, input, optionsIn(rest[0]))
         : own.fetch(...values);

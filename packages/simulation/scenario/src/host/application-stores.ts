@@ -23,6 +23,10 @@ export class ApplicationStores {
   /** Chosen at its first use, so that the stores which are opened together are all known. */
   #main: OpenedStore | undefined;
 
+  get isEmpty(): boolean {
+    return this.#stores.size === 0;
+  }
+
   /** A database of the main store; undefined until the application has opened one. */
   get mainDatabase(): string | undefined {
     return this.#chooseMain()?.databases.values().next().value;

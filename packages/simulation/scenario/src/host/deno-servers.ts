@@ -1,4 +1,5 @@
 // Deno's servers in memory: Deno.serve, a default export, and Deno.listen with Deno.serveHttp, on which serve() of deno.land/std is built.
+import { replaceProperties } from "@kvorum/hook/host";
 import { adoptOnRead } from "./app-fetch.ts";
 import type { Copy } from "./context.ts";
 import { type Exchange, type Listener, type MemoryServer, PORT_DEFAULT } from "./copy-servers.ts";
@@ -14,18 +15,28 @@ interface RequestEvent {
 
 const CLIENT_ADDRESS = { transport: "tcp", hostname: "127.0.0.1", port: 0 } as const;
 const REQUEST_FIELDS = ["url", "method", "headers"] as const;
+const BODY_METHODS = ["arrayBuffer", "blob", "bytes", "formData", "json", "text"] as const;
 
-/**
- * Answers as Deno does: an exception, or a result that is no response, goes to `onError`, and otherwise gives status 500.
- * @param place the line that started the server
- */
-export function serverOf(handler: Handler, place: string | null, onError?: (error: unknown) => unknown): MemoryServer {
+interface ServerOptions {
+  /** The line that started the server. */
+  readonly place: string | null;
+  readonly onError?: ((error: unknown) => unknown) | undefined;
+  /** False if another runtime may serve the handler. */
+  readonly closesRequests: boolean;
+}
+
+/** Answers as Deno does: an exception, or a result that is no response, goes to `onError`, and otherwise gives status 500. */
+export function serverOf(handler: Handler, { place, onError, closesRequests }: ServerOptions): MemoryServer {
   return async ({ request, completed, onException }) => {
     const attempt = async (respond: () => unknown): Promise<Response> => {
       try {
         const response = await respond();
         if (!isResponse(response) || response.type === "error" || response.bodyUsed) {
-          const error = new TypeError("the server's handler must return an unread Response; is `return` missing?");
+          const error = new TypeError(
+            isResponse(response) && response.bodyUsed
+              ? "the server's handler returned a Response whose body was already read; create or clone one for each request"
+              : "the server's handler must return a Response; is `return` missing?",
+          );
           onException({ ...describeException(error), place });
           throw error;
         }
@@ -36,9 +47,54 @@ export function serverOf(handler: Handler, place: string | null, onError?: (erro
       }
     };
     const info = { remoteAddr: CLIENT_ADDRESS, completed };
-    return await attempt(() => handler(adoptOnRead(request, REQUEST_FIELDS, completed), info))
+    adoptOnRead(request, REQUEST_FIELDS, completed);
+    const close = closesRequests ? makeClosable(request, info) : undefined;
+    const response = await attempt(() => handler(request, info))
       .catch((thrown: unknown) => (onError === undefined ? Promise.reject(thrown) : attempt(() => onError(thrown))))
       .catch(() => new Response("Internal Server Error", { status: 500 }));
+    void completed.then(close);
+    return response;
+  };
+}
+
+/**
+ * Deno closes a request once its response is sent. Only the fields that were read until then stay readable, which breaks
+ * work that continues in the background.
+ * @returns the function that closes it
+ */
+function makeClosable(request: Request, info: object): () => void {
+  let isClosed = false;
+  const kept = new Set<string>();
+  const access = (name: string, keeps: readonly string[]): void => {
+    if (isClosed && !kept.has(name)) {
+      throw new TypeError("Request closed: Deno closes a request after its response, so read it before responding");
+    }
+    for (const field of isClosed ? [] : keeps) {
+      kept.add(field);
+    }
+  };
+  for (const [target, name, ...keeps] of [
+    [request, "url", "url", "method"],
+    [request, "method", "method"],
+    [request, "headers", "headers"],
+    [request, "body", "method"],
+    [info, "remoteAddr"],
+  ] as const) {
+    const own = Object.getOwnPropertyDescriptor(target, name);
+    const get = (): unknown => {
+      access(name, keeps);
+      return own === undefined ? Reflect.get(Request.prototype, name, target) : (own.get?.() ?? own.value);
+    };
+    Object.defineProperty(target, name, { get, configurable: true });
+  }
+  const guarded = (name: (typeof BODY_METHODS)[number] | "clone") => (): unknown => {
+    access(name, name === "clone" ? REQUEST_FIELDS : ["method", "headers"]);
+    return Reflect.apply(Request.prototype[name], request, []);
+  };
+  const bodyMethods = BODY_METHODS.map((name) => [name, async () => await guarded(name)()]);
+  replaceProperties(request, { ...Object.fromEntries(bodyMethods), clone: guarded("clone") });
+  return () => {
+    isClosed = true;
   };
 }
 
@@ -49,7 +105,7 @@ export function serveInMemory(copy: Copy, [first, second]: readonly unknown[]): 
   if (handler === undefined) {
     throw new TypeError("Deno.serve needs a handler function");
   }
-  const server = serverOf(handler, capturePlace()(), options.onError);
+  const server = serverOf(handler, { place: capturePlace()(), onError: options.onError, closesRequests: true });
   const listener = listen(copy, options, { server, isDenoServe: true });
   const closed = Promise.withResolvers<void>();
   const shutdown = async (): Promise<void> => closed.resolve(listener.close());

@@ -84,6 +84,24 @@ export class FunctionRunner implements FunctionPort {
     }
   }
 
+  /**
+   * A function without a call on the cluster is usually a mistake. It is not if the application's store is on the cluster, and
+   * its server answers every request with a status of 2xx, as for a static page.
+   */
+  acceptServedFunctions(): void {
+    const { host, copies } = this.#options;
+    for (const [name, records] of Map.groupBy(this.records, (record) => record.name)) {
+      const statuses = records.flatMap(({ operations }) => operations.flatMap((operation) => operation.statuses));
+      const isServed = statuses.length > 0 && statuses.every((status) => Math.floor(status / 100) === 2);
+      if (isServed && copies.size > 0 && !host.stores.isEmpty && !records.some((record) => record.hasUsedCluster)) {
+        host.warnings.add(`The requests of ${name} made no call on the cluster, so their results do not depend on it.`);
+        for (const record of records) {
+          record.hasUsedCluster = true;
+        }
+      }
+    }
+  }
+
   async #run(record: FunctionRecord, intendedAtMs: number, work: (app: unknown) => unknown): Promise<void> {
     const { clock, host, ended, copies, recorder, primaryRegion, onUncaught } = this.#options;
     const copy = copies.get(record.region);

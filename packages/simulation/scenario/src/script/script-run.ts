@@ -321,6 +321,7 @@ export class ScriptRun {
     await Promise.all(Object.values(this.#pending).map((pending) => pending.close()));
     this.playCalls.finish();
     this.jobs.finish();
+    this.functions.acceptServedFunctions();
     for (const failure of this.#host.otherRequests.failures) {
       this.#uncaught.add(failure, "a request outside any operation failed");
     }
