@@ -34,5 +34,5 @@ jobs:
           GH_TOKEN: ${{ github.token }}
         run: |
           gh release view "$GITHUB_REF_NAME" >/dev/null 2>&1 ||
-            gh release create "$GITHUB_REF_NAME" --verify-tag --notes "CHANGELOG.md has the changes and the upgrade steps."
+            gh release create "$GITHUB_REF_NAME" --verify-tag --notes "CHANGELOG.md has the changes, and docs/operations/upgrading.md the upgrade steps."
           gh release upload "$GITHUB_REF_NAME" --clobber "$RUNNER_TEMP"/kvorum-*.tgz

@@ -60,7 +60,7 @@ function commandBlocks(command: Command, common: readonly Row[]): readonly strin
     `${prose(capitalize(command.description()))}.`,
     `\`\`\`\n${[help.commandUsage(command), trailerOf(command)].join("\n\n").trim()}\n\`\`\``,
     table(
-      ["Argument or option", "Description"],
+      [command.registeredArguments.length > 0 ? "Argument or option" : "Option", "Description"],
       [
         ...command.registeredArguments.map((argument: Argument) => [
           code(argument.name()),

@@ -9,11 +9,23 @@ export function prose(text: string): string {
 
 export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
-/** Empty if there are no rows. */
+/** A longer cell is a paragraph, which is hard to read in a column. */
+const CELL_WORDS_MAX = 25;
+
+/** Code and links do not count, since a list of names is no paragraph. */
+export function isParagraph(cell: string): boolean {
+  const words = cell.replace(/\[[^\]]*\]\([^)]*\)|`[^`]*`/g, "").match(/\S*\w\S*/g) ?? [];
+  return words.length > CELL_WORDS_MAX;
+}
+
+/** Empty if there are no rows. A cell that is a paragraph follows the table, under the name of its row. */
 export function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]): string =>
-    `| ${cells.map((cell) => cell.replaceAll("|", "\\|").replaceAll("\n", " ")).join(" | ")} |`;
-  return rows.length === 0 ? "" : [line(header), `|${"---|".repeat(header.length)}`, ...rows.map(line)].join("\n");
+    `| ${cells.map((cell) => (isParagraph(cell) ? "See below" : cell.replaceAll("|", "\\|").replaceAll("\n", " "))).join(" | ")} |`;
+  const notes = rows.flatMap(([name, ...cells]) => cells.filter(isParagraph).map((cell) => `\n${name}: ${cell}`));
+  return rows.length === 0
+    ? ""
+    : [line(header), `|${"---|".repeat(header.length)}`, ...rows.map(line), ...notes].join("\n");
 }
 
 /** The anchor that GitHub gives a heading. */

@@ -109,11 +109,17 @@ function errorsPage(): string {
   ]);
 }
 
+const ROLES = ["leader", "follower", "relay:REGION", "primary-region", "random", "random-learner", "random-region"];
+/** The schema repeats this in every fault, for editors. The page has it once. */
+const ROLE_TEXT = `a role: ${ROLES.join(", ")}`;
+
 function scenarioPage(): string {
   return page("Scenario file", [
     "Every field of a scenario. [How a scenario runs](scenarios.md) explains how they work together, and " +
       "[schema.json](../../scenarios/schema.json) gives editors completion. A duration has a unit: `500ms`, `3s`, `1m 30s`.",
-    ...schemaBlocks(scenarioJsonSchema() as Schema),
+    ...schemaBlocks(scenarioJsonSchema() as Schema).map((block) => block.replaceAll(ROLE_TEXT, "a [role](#roles)")),
+    "## Roles",
+    `A fault can name a role in place of a region or a datacenter: ${ROLES.map(code).join(", ")}.`,
   ]);
 }
 
