@@ -1,4 +1,5 @@
 // Waits until a new cluster is ready: it has a leader, has committed a write, and every replica has applied it.
+// A full disk does not prevent the start: the cluster must run before its data can be deleted.
 import { setTimeout as delay } from "node:timers/promises";
 import { KvorumError } from "@kvorum/base";
 import { openKv } from "@kvorum/sdk";
@@ -23,8 +24,10 @@ export async function awaitReady(record: ClusterRecord, signal: AbortSignal): Pr
   const giveUp = AbortSignal.any([signal, AbortSignal.timeout(CLUSTER_READY_TIMEOUT_MS)]);
   using connections = new ClusterConnections(record);
   let soundAtMs = performance.now();
+  let latest: ClusterStatus | null = null;
   const readStatus = async (): Promise<ClusterStatus> => {
     const status = await readStatusOver(connections, record);
+    latest = status;
     const nodes = status.datacenters.flatMap(({ node }) => node ?? []);
     const isComplete = nodes.length === status.datacenters.length;
     const problem = isComplete ? findCopyProblem(nodes, situationOf(record, status, record.directory)) : null;
@@ -38,14 +41,13 @@ export async function awaitReady(record: ClusterRecord, signal: AbortSignal): Pr
   try {
     await pollStatus(readStatus, giveUp, ({ leader }) => leader !== null);
     await commitOnce(record);
-    return await pollStatus(readStatus, giveUp, allCaughtUp);
+    return await pollStatus(readStatus, giveUp, (it) => it.leader !== null && findLagging(it).length === 0);
   } catch (error) {
     if (needsOperator(error)) {
       throw error;
     }
-    throw new KvorumError("no_leader", `the cluster in ${record.directory} started but is not ready to serve`, {
-      cause: error,
-    });
+    const message = `the cluster in ${record.directory} started but is not ready to serve${describeWait(latest)}`;
+    throw new KvorumError("no_leader", message, { cause: error });
   }
 }
 
@@ -70,13 +72,31 @@ async function commitOnce(record: ClusterRecord): Promise<void> {
     ...record.access,
   });
   // An empty commit takes the full write path, and touches no key of a restarted cluster.
-  await kv.atomic().commit();
+  await kv
+    .atomic()
+    .commit()
+    .catch((error: unknown) => {
+      if (KvorumError.from(error).code !== "disk_full") {
+        throw error;
+      }
+    });
 }
 
-function allCaughtUp({ leader, datacenters }: ClusterStatus): boolean {
+/** The datacenters that lack a commit of the leader, or serve no reads. One with a full disk cannot catch up, and is left out. */
+function findLagging({ leader, datacenters }: ClusterStatus): readonly string[] {
   const committed = datacenters.find(({ datacenter }) => datacenter === leader)?.node?.commitIndex;
+  return datacenters.flatMap(({ datacenter, node }) => {
+    const isCaughtUp =
+      committed !== undefined && node !== null && node.appliedIndex >= committed && !node.whyUnreadable;
+    return isCaughtUp || node?.isDiskFull === true ? [] : datacenter;
+  });
+}
+
+function describeWait(status: ClusterStatus | null): string {
+  const full = status?.datacenters.flatMap(({ datacenter, node }) => (node?.isDiskFull ? datacenter : [])) ?? [];
+  const lagging = status?.leader == null ? [] : findLagging(status);
   return (
-    committed !== undefined &&
-    datacenters.every(({ node }) => node !== null && node.appliedIndex >= committed && !node.whyUnreadable)
+    (lagging.length === 0 ? "" : `: ${status?.leader} leads, but ${lagging.join(", ")} did not catch up`) +
+    (full.length === 0 ? "" : `; the disk of ${full.join(", ")} is full`)
   );
 }

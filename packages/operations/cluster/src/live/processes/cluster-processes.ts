@@ -1,7 +1,7 @@
 // The processes of a local cluster: which exist, and whether they are being stopped.
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { rm } from "node:fs/promises";
-import { basename, dirname, join, relative } from "node:path";
+import { basename, join } from "node:path";
 import type { DatacenterId } from "@kvorum/base";
 import { writeFileAtomic } from "@kvorum/runtime/files";
 import {
@@ -16,7 +16,7 @@ import {
 import { findLockHolder } from "@kvorum/storage";
 import { NODE_START_TIMEOUT_MS } from "../../limits.ts";
 import { type ClusterRecord, type FoundNode, GONE, type ProcessState } from "../cluster-record.ts";
-import { type DatacenterPaths, pathsOf } from "./datacenter-paths.ts";
+import { type DatacenterPaths, pathFrom, pathsOf } from "./datacenter-paths.ts";
 import { findDirectoryId } from "./directory-id.ts";
 
 const STOPPING_FILE = "stopping";
@@ -88,15 +88,20 @@ function isNodeOf(
   if (directoryId === findDirectoryId(paths.directory)) {
     return hasId || commandLine.includes(basename(paths.config));
   }
-  // A shared process works in the directory of its first datacenter.
-  if (findDirectoryId(`${link}/..`) === findDirectoryId(dirname(paths.directory))) {
-    const data = join("..", relative(dirname(paths.directory), paths.data));
-    if (hasId && commandLine.includes(` --data-directory ${data} `)) {
-      return true;
-    }
+  if (hasId && usesDataDirectory(link, commandLine, paths)) {
+    return true;
   }
   // A move to another file system is a copy whose original was deleted.
   return hasId && hasDeletedDirectory(pid);
+}
+
+/** A shared process works in the directory of its first datacenter, and names the others' data from there. */
+function usesDataDirectory(workingDirectory: string, commandLine: string, { data }: DatacenterPaths): boolean {
+  try {
+    return commandLine.includes(` --data-directory ${pathFrom(workingDirectory, data)} `);
+  } catch {
+    return false; // a directory was deleted, or the process has just ended
+  }
 }
 
 /** Whether any process of a cluster exists, paused ones included. */

@@ -1,5 +1,6 @@
 // The file paths of one datacenter of a local cluster.
-import { join } from "node:path";
+import { realpathSync } from "node:fs";
+import { basename, dirname, join, relative } from "node:path";
 import type { DatacenterId } from "@kvorum/base";
 import type { ClusterRecord } from "../cluster-record.ts";
 
@@ -26,4 +27,13 @@ export function pathsOf(record: Pick<ClusterRecord, "directory">, datacenter: Da
     pid: join(directory, "pid"),
     control: join(directory, "control"),
   };
+}
+
+/**
+ * The relative path by which a process that works in `directory` reaches a file. A datacenter's directory may be a link, and ".."
+ * then leads to the parent of its target.
+ * @throws Error — one of the two directories does not exist
+ */
+export function pathFrom(directory: string, file: string): string {
+  return relative(realpathSync.native(directory), join(realpathSync.native(dirname(file)), basename(file)));
 }

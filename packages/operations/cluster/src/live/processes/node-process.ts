@@ -7,7 +7,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync, readFileSync } from "node:fs";
-import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { isErrorCode, KvorumError, mustExist } from "@kvorum/base";
 import { THREAD_POOL_SIZE_DEFAULT } from "@kvorum/protocol";
@@ -18,7 +17,7 @@ import { faultsFileOf, migrateSavedFaults } from "../saved-faults.ts";
 import { waitUntilServing } from "../serving.ts";
 import { writePid } from "./cluster-processes.ts";
 import { nodeEnvironment } from "./compiled-code.ts";
-import { type DatacenterPaths, pathsOf } from "./datacenter-paths.ts";
+import { type DatacenterPaths, pathFrom, pathsOf } from "./datacenter-paths.ts";
 
 /** Runs datacenters. */
 export const NODE_PROGRAM: string = fileURLToPath(new URL("../../../../../node/bin/kvorum-node.mjs", import.meta.url));
@@ -53,7 +52,7 @@ export async function startProcess(
   // The paths in the configuration file are those of the original after a rename or a copy. A relative path also
   // stays valid if the project is renamed while the node runs, which matters for the files that a repair reads again.
   // The log is opened only once. Its absolute path tells other commands where the process was started.
-  const fromNode = (path: string): string => relative(paths.directory, path);
+  const fromNode = (path: string): string => pathFrom(paths.directory, path);
   const flags = nodes.flatMap(({ datacenter }) => {
     const { config, data, log } = pathsOf(record, datacenter);
     const files = [
