@@ -91,7 +91,7 @@ export { listDatabases } from "./state/list-databases.ts";
 export { type RangesReader, rangesReader, readRanges } from "./state/read-ranges.ts";
 export { historyNumberOf, isSameHistory } from "./state/same-history.ts";
 export type { StateReader, StateTable, StateWriter } from "./state/state-access.ts";
-export { dueTimers } from "./state/timers.ts";
+export { dueTimers, firstDueAtMs } from "./state/timers.ts";
 export { validateConsistency, validateOperation, validateRanges } from "./validation/validate.ts";
 export { validateDatabaseName } from "./validation/validate-database.ts";
 export { validateAtomicWrite } from "./validation/validate-write.ts";

@@ -34,6 +34,7 @@ export type { PeerConflict } from "./history/peer-reports.ts";
 export {
   ADVERSARY_BOUND_MS_MAX,
   CLOCK_TOLERANCE_MS,
+  IDLE_AFTER_BOUNDED_READ_MS,
   LEADERSHIP_TRANSFER_MS_MAX,
   OPERATIONS_OPEN_MAX,
   PROGRESS_TIMEOUT_MS_MAX,
@@ -45,6 +46,7 @@ export {
   SNAPSHOT_BYTES_PER_MS_MAX,
   SNAPSHOT_CHUNK_BYTES,
   SNAPSHOT_IDLE_MS_MAX,
+  UNREAD_AFTER_MS,
 } from "./limits.ts";
 export { coveredRange } from "./log/covered-range.ts";
 export { epochAt, epochsOf, restoreIndexOf } from "./log/lineage.ts";

@@ -152,6 +152,12 @@ export class Replica implements Gateway {
     this.#parts.applier.delegateTo(apply);
   }
 
+  /** A simulator has moved every wall clock. A voter reports its own at once, since the leader's time is that of the majority. */
+  reportWallClock(): void {
+    this.#parts.heartbeats.request();
+    this.#requestTick();
+  }
+
   /** Round-trip times in ms to another datacenter over the real data path; fewer than requested on timeout. */
   measureLink(
     to: DatacenterId,
@@ -326,7 +332,9 @@ export class Replica implements Gateway {
       now,
     );
     if (this.#parts.router.mayHaveReads) {
-      this.#serveReads();
+      const readAtMs = this.#clock.now();
+      const view = this.#leaderView(readAtMs);
+      this.#parts.router.serveReads(this.#parts.readServer, () => this.#readContext(), view, readAtMs);
     }
     this.#parts.shipping.pump(now);
   }
@@ -413,9 +421,7 @@ export class Replica implements Gateway {
       return;
     }
     const view = this.#leaderView(now);
-    const submitted = this.#submitted;
-    this.#submitted = [];
-    for (const request of submitted) {
+    for (const request of this.#submitted.splice(0)) {
       this.#parts.activity.observeOperation(request.operation, now);
       this.#parts.router.accept(request, view, now);
     }
@@ -442,11 +448,6 @@ export class Replica implements Gateway {
     if (role.isLeftBehind(now)) {
       this.#parts.roles.want({ kind: "learn" });
     }
-  }
-
-  #serveReads(): void {
-    const now = this.#clock.now();
-    this.#parts.router.serveReads(this.#parts.readServer, () => this.#readContext(), this.#leaderView(now), now);
   }
 
   #readContext(): ReadContext {

@@ -5,6 +5,7 @@ export {
   OPERATIONS_IN_FLIGHT_MAX,
   RETRY_PAUSE_MS_MAX,
   RETRY_PAUSE_MS_MIN,
+  SESSION_IDLE_MS,
 } from "../limits.ts";
 export type { ClientClock } from "./client-clock.ts";
 export { SYSTEM_CLOCK } from "./client-clock.ts";

@@ -84,6 +84,11 @@ export class PeerHeartbeats {
     }
   }
 
+  /** Requests a heartbeat in the next tick. */
+  request(): void {
+    this.#sentToAllAtMs = Number.NEGATIVE_INFINITY;
+  }
+
   /** Selects the idle or the full heartbeat rate, for the role's own heartbeats too, and sends what is due. */
   tick(role: VoterRole | LearnerRole, now: InstantMs): void {
     const { membership, activity, shipping, clusterVersion, quorumClock } = this.#options;

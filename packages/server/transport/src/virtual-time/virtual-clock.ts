@@ -7,6 +7,8 @@ import { VirtualTimeline } from "./timeline.ts";
 /** Callbacks due at the same instant run in scheduling order. */
 export class VirtualClock implements Clock {
   readonly timeline = new VirtualTimeline();
+  /** The wall time at which the monotonic clock showed zero. Raising it moves every wall clock of the simulation. */
+  wallOriginMs: number = VIRTUAL_WALL_START_AT_MS;
   readonly #settles: "always" | "when_told";
 
   /** `when_told`: callbacks that settle a promise must call `timeline.promiseSettled`, which makes all others cheap. */
@@ -19,7 +21,7 @@ export class VirtualClock implements Clock {
   }
 
   wallNow(): ReturnType<Clock["wallNow"]> {
-    return createWallMs(VIRTUAL_WALL_START_AT_MS + this.timeline.nowMs);
+    return createWallMs(this.wallOriginMs + this.timeline.nowMs);
   }
 
   callAt(at: InstantMs, callback: () => void): CancelTimer {

@@ -95,3 +95,19 @@ test.each(["virtual", "real"] as const)("createCluster: on %s time it works unde
   routeOpenKv(cluster);
   expect(await kv.set(["a"], 1)).toMatchObject({ ok: true });
 });
+
+test("virtualTime: a daily timer fires through a month, and a sleep of an hour ends by itself", async () => {
+  await using cluster = await createCluster("local");
+  routeOpenKv(cluster, { virtualTime: true });
+  const dayMs = 86_400_000;
+  const startMs = Date.now();
+  const days: number[] = [];
+  setInterval(() => days.push(Math.round((Date.now() - startMs) / dayMs)), dayMs);
+  await cluster.advance(30.5 * dayMs);
+  expect(days).toEqual(Array.from({ length: 30 }, (_, i) => i + 1));
+
+  const hourLater = Promise.withResolvers();
+  setTimeout(hourLater.resolve, dayMs / 24);
+  await hourLater.promise;
+  expect(Math.round((Date.now() - startMs) / 1000)).toBe(30.5 * 86_400 + 3_600);
+});

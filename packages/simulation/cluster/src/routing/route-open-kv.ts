@@ -15,7 +15,7 @@ import {
 } from "@kvorum/hook/host";
 import { realTime } from "@kvorum/runtime";
 import type { EmulatedCluster } from "../simulated/emulated-cluster.ts";
-import { TIMER_SKIP_AFTER_MS } from "./limits.ts";
+import { TIMER_SKIP_AFTER_MS, TIMER_SKIP_STEP } from "./limits.ts";
 
 export { installRoutedOpenKv } from "@kvorum/hook/host";
 
@@ -113,7 +113,7 @@ function createClusterClock(cluster: EmulatedCluster, ended: AbortSignal): Clust
   const dueAtMs = new Map<Timer, number>();
   const holds = new Set<Set<Timer>>();
   let skipTimer: NodeJS.Timeout | undefined;
-  const scheduleSkip = (): void => {
+  const scheduleSkip = (skippedMs = 0): void => {
     realTime.clearTimeout(skipTimer);
     const { nowMs } = cluster;
     let nextAtMs = Number.POSITIVE_INFINITY;
@@ -122,7 +122,14 @@ function createClusterClock(cluster: EmulatedCluster, ended: AbortSignal): Clust
       nextAtMs = isAwaited ? Math.min(nextAtMs, atMs) : nextAtMs;
     }
     if (Number.isFinite(nextAtMs) && !ended.aborted) {
-      const skip = (): void => (cluster.nowMs === nowMs ? void cluster.sleepUntil(nextAtMs, ended) : scheduleSkip());
+      const stepMs = Math.max(TIMER_SKIP_STEP.msMin, skippedMs * TIMER_SKIP_STEP.share);
+      const step = async (): Promise<void> => {
+        await cluster.sleepUntil(Math.min(nextAtMs, nowMs + stepMs), ended);
+        if (nowMs + stepMs < nextAtMs) {
+          scheduleSkip(skippedMs + stepMs);
+        }
+      };
+      const skip = (): void => (cluster.nowMs === nowMs ? void step() : scheduleSkip());
       skipTimer = realTime.setTimeout(skip, Math.max(0, Math.min(nextAtMs - nowMs, TIMER_SKIP_AFTER_MS)));
     }
   };

@@ -4,8 +4,10 @@ import type { VerdictObserver } from "@kvorum/measurements";
 import { type ReplicaSettings, SILENT_OBSERVER } from "@kvorum/replica";
 import { type Topology, type TopologyInput, topologyFrom } from "@kvorum/wan";
 import { EmulatedCluster } from "./emulated-cluster.ts";
+import { IdleJumps } from "./idle-jumps.ts";
 import { createSimCluster } from "./sim-cluster.ts";
 import { createSimLmdbDisk } from "./sim-lmdb-disk.ts";
+import { VirtualTime } from "./virtual-time.ts";
 
 export interface CreateClusterOptions {
   /** Seeds delays and elections: on virtual time and in memory, the same calls give the same run. Default: 1. */
@@ -26,6 +28,8 @@ export interface CreateClusterOptions {
    * `real`: a 200 ms link takes 200 ms. Default: virtual.
    */
   readonly time?: "virtual" | "real" | undefined;
+  /** @internal False simulates every idle heartbeat. Default: true, unless `observerOf` reads the replicas' own clocks. */
+  readonly jumpsOverIdleTime?: boolean | undefined;
   /** Where the datacenters store their data: in memory, or in LMDB under a directory. Default: memory. */
   readonly storage?: "memory" | { readonly directory: string } | undefined;
 }
@@ -63,5 +67,7 @@ export async function createCluster(
     await cluster.close();
     throw error;
   }
-  return new EmulatedCluster(cluster);
+  const { jumpsOverIdleTime = options.observerOf === undefined } = options;
+  const mayJump = jumpsOverIdleTime && cluster.time instanceof VirtualTime;
+  return new EmulatedCluster(cluster, mayJump ? new IdleJumps(cluster, cluster.time) : null);
 }

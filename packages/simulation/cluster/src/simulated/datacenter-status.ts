@@ -1,5 +1,6 @@
 // The status of a simulated cluster's datacenters, for tests.
 import type { ReplicaStatus } from "@kvorum/replica";
+import type { JumpingClock } from "./jumping-clock.ts";
 import type { SimDatacenter } from "./sim-datacenter.ts";
 
 export interface DatacenterStatus {
@@ -16,14 +17,51 @@ export interface DatacenterStatus {
   readonly appliedIndex: number;
   /** Entries committed on the most advanced datacenter and not applied here. */
   readonly lagEntries: number;
-  /** Upper bound on the age of the state served here, in ms; null: unknown. */
   /** Its state is at most this stale, in ms; null if unknown. */
   readonly freshnessAgeMs: number | null;
   /** Equal at equal applied index everywhere. */
   readonly stateDigest: string;
 }
 
-export function statusesOf(datacenters: readonly SimDatacenter[]): readonly DatacenterStatus[] {
+/** A read-only view of a datacenter. */
+export type ObservedDatacenter = Pick<
+  SimDatacenter,
+  "id" | "region" | "status" | "failure" | "isPaused" | "configuredRttMs" | "measureLink" | "commitRecords" | "branches"
+>;
+
+/** The view of a datacenter in which every age includes the time that was jumped over. */
+export function withTrueAges(datacenter: ObservedDatacenter, clock: JumpingClock): ObservedDatacenter {
+  return {
+    id: datacenter.id,
+    region: datacenter.region,
+    get status() {
+      const { status } = datacenter;
+      return (
+        status &&
+        Object.assign(status, {
+          freshnessAgeMs: clock.trueAgeOf(status.freshnessAgeMs),
+          backlogAgeMs: clock.trueAgeOf(status.backlogAgeMs),
+          silenceMs: clock.trueAgeOf(status.silenceMs),
+          rpoExposure: status.rpoExposure.map((it) => ({ ...it, ageMs: clock.trueAgeOf(it.ageMs) })),
+        })
+      );
+    },
+    get failure() {
+      return datacenter.failure;
+    },
+    get isPaused() {
+      return datacenter.isPaused;
+    },
+    get branches() {
+      return datacenter.branches;
+    },
+    configuredRttMs: (to) => datacenter.configuredRttMs(to),
+    measureLink: (to, options) => datacenter.measureLink(to, options),
+    commitRecords: (from, to) => datacenter.commitRecords(from, to),
+  };
+}
+
+export function statusesOf(datacenters: readonly ObservedDatacenter[]): readonly DatacenterStatus[] {
   const statuses = datacenters.map(({ status }) => status);
   const commitIndex = Math.max(0, ...statuses.map((status) => status?.commitIndex ?? 0));
   return datacenters.map(({ id, region }, i) => describe(id, region, { status: statuses[i] ?? null, commitIndex }));

@@ -1,15 +1,17 @@
 // The API of kvorum/testing: a SimCluster as an application's tests use it, with places named by strings.
 
 import { createInstantMs, KvorumError, parseDatacenterId } from "@kvorum/base";
-import { DEFAULT_RUN, FaultCalls, transferLeadershipTo } from "@kvorum/cluster/portable";
+import { DEFAULT_RUN, FaultCalls, type FaultControls, transferLeadershipTo } from "@kvorum/cluster/portable";
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import type { LostWrites } from "@kvorum/replica";
 import { findLeader } from "@kvorum/replica";
 import { Kv, type KvAudit, type KvConsistencyLevel } from "@kvorum/sdk";
 import { type LinkChange, resolveClientRegion, type Topology, type WanChange } from "@kvorum/wan";
-import { type DatacenterStatus, statusesOf } from "./datacenter-status.ts";
+import type { ClusterTime } from "./cluster-time.ts";
+import { type DatacenterStatus, type ObservedDatacenter, statusesOf, withTrueAges } from "./datacenter-status.ts";
+import type { IdleJumps } from "./idle-jumps.ts";
 import type { SimCluster } from "./sim-cluster.ts";
-import { type SimDatacenter, slowDisksOf } from "./sim-datacenter.ts";
+import { slowDisksOf } from "./sim-datacenter.ts";
 
 export interface ClientOptions {
   /** Default consistency level of reads. Default: strong. */
@@ -24,36 +26,42 @@ export interface ClientOptions {
   readonly audit?: KvAudit | undefined;
 }
 
-/** A read-only view of a datacenter. */
-export type ObservedDatacenter = Pick<
-  SimDatacenter,
-  "id" | "region" | "status" | "failure" | "isPaused" | "configuredRttMs" | "measureLink" | "commitRecords" | "branches"
->;
-
 /** Created by createCluster(). */
 export class EmulatedCluster extends FaultCalls<void> {
   readonly topology: Topology;
   readonly #cluster: SimCluster;
+  /** Null on real time. */
+  readonly #jumps: IdleJumps | null;
+  /** The time that the test sees. */
+  readonly #time: Pick<ClusterTime, "clock" | "advance" | "sleepUntil" | "until">;
+  readonly #datacenters: readonly ObservedDatacenter[];
   readonly #clients: Kv[] = [];
   readonly #clientNames = new Set<string>();
   readonly #closing = new AbortController();
 
   /** @internal Use createCluster(). */
-  constructor(cluster: SimCluster) {
+  constructor(cluster: SimCluster, jumps: IdleJumps | null) {
+    const faultControls = (): FaultControls => {
+      jumps?.detector.faultChanged();
+      return cluster.faultControls();
+    };
     // The simulated controls act, and throw, before they return their promise.
-    super(cluster, (start) => void start());
+    super({ topology: cluster.topology, faultControls }, (start) => void start());
     this.topology = cluster.topology;
     this.#cluster = cluster;
+    this.#jumps = jumps;
+    this.#time = jumps ?? cluster.time;
+    this.#datacenters = cluster.datacenters.map((it) => (jumps === null ? it : withTrueAges(it, jumps.clock)));
   }
 
   /** The cluster's monotonic time in ms, from an arbitrary origin before its creation. */
   get nowMs(): number {
-    return this.#cluster.time.clock.now();
+    return this.#time.clock.now();
   }
 
   /** The cluster's wall time in ms since 1970, which determines key expiry. */
   get wallNowMs(): number {
-    return Math.floor(this.#cluster.time.clock.wallNow());
+    return Math.floor(this.#time.clock.wallNow());
   }
 
   /** Aborted by close(). */
@@ -68,12 +76,12 @@ export class EmulatedCluster extends FaultCalls<void> {
 
   /** The status of every datacenter, ordered by region. */
   get status(): readonly DatacenterStatus[] {
-    return statusesOf(this.#cluster.datacenters);
+    return statusesOf(this.#datacenters);
   }
 
   /** Every datacenter, region by region as the topology lists them. */
   get datacenters(): readonly ObservedDatacenter[] {
-    return this.#cluster.datacenters;
+    return this.#datacenters;
   }
 
   /** Opens a client in a region, which need not have a datacenter. Closing the cluster closes the client. */
@@ -84,20 +92,21 @@ export class EmulatedCluster extends FaultCalls<void> {
       // So that a test can tell which datacenter serves a region.
       seeds: this.topology.regions.flatMap(({ datacenters }) => datacenters.slice(0, 1)),
       name: name === undefined ? "unnamed" : this.#newClientName(name),
+      intercept: this.#jumps?.createInterceptor(),
     });
     const kv = new Kv({ submitter, consistency, timeoutMs, database, audit });
     this.#clients.push(kv);
     return kv;
   }
 
-  /** Advances time. Virtual time advances without real waiting, and otherwise only while a call is awaited. */
+  /** Advances time. Virtual time needs no real waiting and jumps over idle stretches, so that a month takes seconds at most. */
   async advance(durationMs: number): Promise<void> {
-    await this.#cluster.time.advance(durationMs);
+    await this.#time.advance(durationMs);
   }
 
   /** Advances time to `atMs`, or until `signal` is aborted, which is not an error. May be called concurrently. */
   async sleepUntil(atMs: number, signal?: AbortSignal): Promise<void> {
-    await this.#cluster.time.sleepUntil(atMs, signal);
+    await this.#time.sleepUntil(atMs, signal);
   }
 
   /** @internal Virtual time stands still until `work` has settled. */
@@ -109,7 +118,8 @@ export class EmulatedCluster extends FaultCalls<void> {
   /** Calls back when `nowMs` reaches `atMs`. Unlike sleepUntil, it does not advance time. @returns a function that cancels it */
   callAt(atMs: number, callback: () => void): () => void {
     const { time } = this.#cluster;
-    return time.clock.callAt(createInstantMs(atMs), () => {
+    return this.#time.clock.callAt(createInstantMs(atMs), () => {
+      this.#jumps?.detector.testContinued();
       // Ending a demand makes time pause for the caller's promise reactions. An exception must not stop the cluster.
       time.begin(() => false)();
       void Promise.resolve().then(callback);
@@ -121,7 +131,7 @@ export class EmulatedCluster extends FaultCalls<void> {
    * @throws KvorumError deadline_exceeded — not within `withinMs` (default: 60,000)
    */
   async until(isDone: () => boolean, withinMs?: number): Promise<void> {
-    await this.#cluster.until(isDone, withinMs);
+    await this.#cluster.until(isDone, withinMs, this.#time);
   }
 
   /**
@@ -133,10 +143,12 @@ export class EmulatedCluster extends FaultCalls<void> {
 
   /** Stops replication to the region. It keeps serving its current state, including entries already in flight. */
   pauseShipping(region: string): void {
+    this.#jumps?.detector.faultChanged();
     this.#cluster.network.pauseShipping(this.#cluster.regionNamed(region));
   }
 
   resumeShipping(region: string): void {
+    this.#jumps?.detector.faultChanged();
     this.#cluster.network.resumeShipping(this.#cluster.regionNamed(region));
   }
 
@@ -152,6 +164,7 @@ export class EmulatedCluster extends FaultCalls<void> {
 
   /** Applies link changes directly, several at once. Healing links this way does not heal disks. */
   changeLinks(change: WanChange): void {
+    this.#jumps?.detector.faultChanged();
     this.#cluster.network.change(change);
   }
 
@@ -161,6 +174,7 @@ export class EmulatedCluster extends FaultCalls<void> {
    * @throws KvorumError invalid_argument — not above 0, or above 60,000
    */
   adversary(boundMs: number | null): void {
+    this.#jumps?.detector.faultChanged();
     for (const datacenter of this.#cluster.datacenters) {
       datacenter.configureAdversary(boundMs);
     }
@@ -189,6 +203,7 @@ export class EmulatedCluster extends FaultCalls<void> {
       isPrimaryDown = false,
     }: { readonly force?: boolean; readonly isPrimaryDown?: boolean | undefined } = {},
   ): Promise<LostWrites | null> {
+    this.#jumps?.detector.faultChanged();
     const { lost } = await this.#cluster.failOver({ to: this.#cluster.regionNamed(region), force, isPrimaryDown });
     return lost;
   }

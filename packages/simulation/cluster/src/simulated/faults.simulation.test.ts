@@ -4,7 +4,8 @@ import type { ReplicaObserver } from "@kvorum/replica";
 import { SILENT_OBSERVER } from "@kvorum/replica";
 import { expect, test } from "vitest";
 import { createCluster } from "./create-cluster.ts";
-import type { EmulatedCluster, ObservedDatacenter } from "./emulated-cluster.ts";
+import type { ObservedDatacenter } from "./datacenter-status.ts";
+import type { EmulatedCluster } from "./emulated-cluster.ts";
 
 async function timeOf(cluster: EmulatedCluster, call: () => Promise<unknown>): Promise<number> {
   const startMs = cluster.nowMs;

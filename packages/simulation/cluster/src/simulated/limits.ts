@@ -31,6 +31,27 @@ export const STRETCH_MS_MAX = 60_000;
 /** Poll interval for an awaited condition, in ms. */
 export const LOOK_INTERVAL_MS = 5;
 
+/** When a test's clock jumps over idle time, in ms (idle-jumps.ts). */
+export const JUMP = {
+  /** How often a long wait looks for idle time: the cluster's heartbeats cost more than that. */
+  lookIntervalMs: 500,
+  /** The shortest jump. It is longer than a message's lease, so no jump comes between two renewals. */
+  lengthMsMin: 10_000,
+  /**
+   * A fault has had all its effects after this long without a change: the adversary's largest bound or the longest timeout of
+   * a transfer (60 s), and the delay of the slowest link (30 s).
+   */
+  steadyAfterMs: 100_000,
+  /** Simulated after a jump, besides a round trip between the voters, while they exchange their wall clocks. Above a link's jitter. */
+  clockExchangeMs: 50,
+  /** Simulated before the test continues: 2 s after a write, replicas slow their heartbeats and record their commit index. */
+  beforeTimerMs: 3_000,
+  /** A replica of a healthy cluster has proven a smaller age: two idle heartbeats and the longest round trip. */
+  healthyAgeMsMax: 2_000,
+  /** A replica whose age exceeds this at a jump is cut off, and ages with the jump. The slowest round trip is 60 s. */
+  cutOffAgeMs: 65_000,
+} as const;
+
 /** How long a cluster may take to have a leader and to serve everywhere, in ms: several elections. */
 export const START_MS_MAX = 60_000;
 

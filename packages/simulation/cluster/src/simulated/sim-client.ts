@@ -31,7 +31,11 @@ export interface SimClientOptions {
   readonly wallOffsetMs?: number;
   /** The only nodes that accept its connections. Default: all. */
   readonly datacenters?: readonly DatacenterId[] | undefined;
+  /** Wraps each operation, with all its attempts. */
+  readonly intercept?: ((operation: Operation, submit: Submit) => Promise<Outcome>) | undefined;
 }
+
+type Submit = (operation: Operation) => Promise<Outcome>;
 
 interface ClientContext extends ConnectionContext {
   readonly view: ClusterView;
@@ -45,11 +49,13 @@ const CLIENT_ID_BYTES = 16;
 export class SimClient extends RemoteSubmitter {
   readonly #context: ClientContext;
   readonly #wallOffsetMs: number;
+  readonly #intercept: NonNullable<SimClientOptions["intercept"]>;
   readonly #gate: Gate;
   readonly #connections: readonly SimConnection[];
   #hasLastOperationFailed = false;
 
-  constructor({ region, name, seeds = [], datacenters, wallOffsetMs = 0 }: SimClientOptions, context: ClientContext) {
+  constructor(options: SimClientOptions, context: ClientContext) {
+    const { region, name, seeds = [], datacenters, wallOffsetMs = 0 } = options;
     const { time, network, random, view } = context;
     const gate = new Gate(settlingClock(time).callSoon);
     const process = { name, region, gate, clock: clockBehind(gate, settlingClock(time)) };
@@ -81,6 +87,7 @@ export class SimClient extends RemoteSubmitter {
     super({ clientId, router, clock, random: () => random.float() });
     this.#context = context;
     this.#wallOffsetMs = wallOffsetMs;
+    this.#intercept = options.intercept ?? ((operation, submit) => submit(operation));
     this.#gate = gate;
     this.#connections = connections;
   }
@@ -88,7 +95,7 @@ export class SimClient extends RemoteSubmitter {
   override async submit(operation: Operation, signal?: AbortSignal, report?: SubmitReport): Promise<Outcome> {
     const { time, polls } = this.#context;
     const end = time.begin(polls.demandOf(operation));
-    const outcome = await super.submit(operation, signal, report);
+    const outcome = await this.#intercept(operation, (sent) => super.submit(sent, signal, report));
     polls.record(operation, outcome, signal);
     this.#hasLastOperationFailed = outcome.kind === "failed";
     end();

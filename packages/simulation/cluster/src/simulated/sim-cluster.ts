@@ -221,8 +221,12 @@ export class SimCluster implements Cluster {
   }
 
   /** @throws KvorumError deadline_exceeded */
-  async until(isDone: () => boolean, withinMs = START_MS_MAX): Promise<void> {
-    if (!(await this.time.until(isDone, withinMs))) {
+  async until(
+    isDone: () => boolean,
+    withinMs = START_MS_MAX,
+    time: Pick<ClusterTime, "until"> = this.time,
+  ): Promise<void> {
+    if (!(await time.until(isDone, withinMs))) {
       throw new KvorumError(
         "deadline_exceeded",
         `the condition was not met within ${withinMs} ms of the cluster's time`,

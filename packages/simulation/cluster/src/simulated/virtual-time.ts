@@ -12,7 +12,7 @@
 // result is the same whether it advances in one step or in many.
 
 import { setImmediate as nextIteration } from "node:timers/promises";
-import { addMs, assert, createWallMs } from "@kvorum/base";
+import { addMs, assert, createWallMs, type WallMs } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
 import { VirtualClock } from "@kvorum/transport";
 import type { ClusterTime, Demand } from "./cluster-time.ts";
@@ -41,6 +41,16 @@ export class VirtualTime implements ClusterTime {
   /** @param isManual waiting does not advance time: only `runUntil` and `conduct` do */
   constructor({ isManual = false }: { readonly isManual?: boolean } = {}) {
     this.#isManual = isManual;
+  }
+
+  /** The calls and waits that are awaited. */
+  get foregroundCount(): number {
+    return this.#foreground;
+  }
+
+  /** Whether a watch or a listener has a result coming by then. */
+  hasBackgroundResultBy(until: WallMs): boolean {
+    return [...this.#background].some((hasResultBy) => hasResultBy(until));
   }
 
   begin(demand: Demand): () => void {
@@ -172,8 +182,7 @@ export class VirtualTime implements ClusterTime {
       return nowMs + STRETCH_MS_MAX;
     }
     const until = createWallMs(this.clock.wallNow() + this.#backgroundUntilMs - nowMs);
-    const isDue = [...this.#background].some((hasResultBy) => hasResultBy(until));
-    return isDue ? Math.min(this.#backgroundUntilMs, nowMs + LOOK_INTERVAL_MS) : nowMs;
+    return this.hasBackgroundResultBy(until) ? Math.min(this.#backgroundUntilMs, nowMs + LOOK_INTERVAL_MS) : nowMs;
   }
 
   async #run(untilMs: number, isDone?: () => boolean): Promise<void> {

@@ -1,0 +1,50 @@
+// Jumps over idle time change nothing that a test can see. The oracle is the same program with every heartbeat simulated.
+import { expect, test, vi } from "vitest";
+import { drawProgram, type Program } from "./draw-program.ts";
+import { type Observation, type Recording, runProgram } from "./run-program.ts";
+
+const [FIRST = 6, LAST = 12] = process.env.KVORUM_IDLE_SEEDS?.split("..").map(Number) ?? [];
+const SEEDS = Array.from({ length: LAST - FIRST + 1 }, (_, i) => FIRST + i);
+
+/** What two seeds of the same program differ by without jumps, in ms. */
+const JITTER_MS = {
+  /** Delay spikes on the links of one call. */
+  healthy: 100,
+  /** The phases of elections, redials and retries. A message that a repair released keeps this offset through its retries. */
+  afterFault: 6_000,
+  /** The phase of idle heartbeats. */
+  age: 1_000,
+};
+
+function differences({ faults }: Program, expected: Recording, found: Recording): string[] {
+  const isSame = (a: Observation, b: Observation | undefined): boolean => {
+    const timeMs = faults.some(({ fromMs }) => fromMs < a.atMs) ? JITTER_MS.afterFault : JITTER_MS.healthy;
+    const ageDifferenceMs = a.ageMs === b?.ageMs ? 0 : (a.ageMs ?? Number.NaN) - (b?.ageMs ?? Number.NaN);
+    return (
+      a.value === b?.value && Math.abs(a.atMs - b.atMs) <= timeMs && Math.abs(ageDifferenceMs) <= JITTER_MS.age + timeMs
+    );
+  };
+  return [...new Set([...expected.observations.keys(), ...found.observations.keys()])].flatMap((name) => {
+    const [without, withJumps] = [expected.observations.get(name) ?? [], found.observations.get(name) ?? []];
+    return without.length === withJumps.length && without.every((it, i) => isSame(it, withJumps[i]))
+      ? []
+      : `${name}: ${JSON.stringify(without)} without jumps, ${JSON.stringify(withJumps)} with them`;
+  });
+}
+
+const totals = { without: 0, withJumps: 0 };
+
+test.each(SEEDS)("seed %d: a program sees the same with jumps as without", async (seed) => {
+  using _handlerFailures = vi.spyOn(console, "error").mockReturnValue();
+  const program = drawProgram(seed);
+  const expected = await runProgram(program, { seed, jumpsOverIdleTime: false });
+  const found = await runProgram(program, { seed });
+  totals.without += expected.heartbeats;
+  totals.withJumps += found.heartbeats;
+  expect(expected.observations.has("end")).toBe(true);
+  expect(differences(program, expected, found), JSON.stringify(program)).toEqual([]);
+});
+
+test("those programs did jump", () => {
+  expect(totals.withJumps).toBeLessThan(totals.without * 0.8);
+});
