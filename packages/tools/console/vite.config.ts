@@ -40,6 +40,7 @@ export default defineConfig({
     alias: [
       { find: "node:process", replacement: join(STAND_INS, "process.ts") },
       { find: "pako", replacement: join(STAND_INS, "pako.ts") },
+      { find: "./PackedHistogram", replacement: join(STAND_INS, "packed-histogram.ts") },
       { find: "node:timers/promises", replacement: join(STAND_INS, "timers-promises.ts") },
       { find: "node:util/types", replacement: join(STAND_INS, "util-types.ts") },
       { find: /^\.\.\/script\/script-run\.ts$/u, replacement: join(STAND_INS, "script-run.ts") },
