@@ -81,17 +81,13 @@ export const SCENARIO_RULES: Readonly<Record<string, ScenarioRule>> = {
   "last-week": {
     linkCheck: () => ({ metric: "saturation.count", atLeast: 1 }),
   },
-  "leader-crash": { needsSpareVoter: true },
+  // The second crash waits for the first restart, which takes a container up to 7 s when many share two cores.
+  "leader-crash": { needsSpareVoter: true, adjust: withPhaseOf("crashes", "20s") },
   "long-partition": {
     // A replica that changes its source while it catches up fetches the entries in flight again, which takes up to 10 s more.
     bounds: ({ near, ...rest }) =>
       rest.metric === "catchUpMs" ? { ...rest, above: 15_000, below: 35_000 } : undefined,
-    adjust: (scenario) => ({
-      scenario: {
-        ...scenario,
-        phases: (scenario.phases ?? []).map((it) => (it.name === "catching-up" ? { ...it, duration: "40s" } : it)),
-      },
-    }),
+    adjust: withPhaseOf("catching-up", "40s"),
   },
   "noisy-neighbour": {
     texts: { description: "A tenant writes 60 kB values while the link to Singapore carries 400 kB per second." },
@@ -146,6 +142,12 @@ export const SCENARIO_RULES: Readonly<Record<string, ScenarioRule>> = {
 
 function isStaleShareAbove({ metric, above }: WrittenExpectation): boolean {
   return metric === "staleReads.percent" && above !== undefined;
+}
+
+function withPhaseOf(name: string, duration: string): NonNullable<ScenarioRule["adjust"]> {
+  return (scenario) => ({
+    scenario: { ...scenario, phases: (scenario.phases ?? []).map((it) => (it.name === name ? { ...it, duration } : it)) },
+  });
 }
 
 function withLongerFailover(expectation: WrittenExpectation, { rttMs }: Target): WrittenExpectation | undefined {
