@@ -45,7 +45,7 @@ test("verdictOf: inconclusive checks are reported with their reason, next to pas
   const unjudged = fails && leaveUnchecked(fails, "this machine was busy");
   expect(verdictWith(holds)).toBe("All 1 check passed.");
   expect(verdictWith(holds, holds, unjudged)).toBe("2 of 3 checks passed, 1 inconclusive: this machine was busy.");
-  expect(verdictWith(holds, fails, unjudged)).toBe("1 of 3 checks failed, 1 inconclusive: this machine was busy.");
+  expect(verdictWith(holds, fails, unjudged)).toBe("1 of 3 checks failed. Also 1 inconclusive: this machine was busy.");
 });
 
 test("durabilityLine: without an acknowledged write it reports no replica count", () => {

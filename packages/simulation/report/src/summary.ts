@@ -84,9 +84,10 @@ function checksSentence({ checks }: Report): string {
   if (first === undefined) {
     return failed === 0 ? `All ${total} passed.` : `${failed} of ${total} failed.`;
   }
+  // The reason must not read as an excuse for the failed checks.
   const conclusive =
-    failed === 0 ? `${checks.length - notJudged.length} of ${total} passed` : `${failed} of ${total} failed`;
-  return `${conclusive}, ${notJudged.length} inconclusive: ${first.notJudged}.`;
+    failed === 0 ? `${checks.length - notJudged.length} of ${total} passed,` : `${failed} of ${total} failed. Also`;
+  return `${conclusive} ${notJudged.length} inconclusive: ${first.notJudged}.`;
 }
 
 /** What was full, such as `the link a → b` or `the CPU of a`. */

@@ -146,7 +146,10 @@ function isStaleShareAbove({ metric, above }: WrittenExpectation): boolean {
 
 function withPhaseOf(name: string, duration: string): NonNullable<ScenarioRule["adjust"]> {
   return (scenario) => ({
-    scenario: { ...scenario, phases: (scenario.phases ?? []).map((it) => (it.name === name ? { ...it, duration } : it)) },
+    scenario: {
+      ...scenario,
+      phases: (scenario.phases ?? []).map((it) => (it.name === name ? { ...it, duration } : it)),
+    },
   });
 }
 

@@ -64,7 +64,10 @@ export function behindOf(scene: Scene, region: string): Behind {
 
 /** A one-sentence summary of the cluster: the primary region and its followers. */
 export function headlineOf(scene: Scene | null): string {
-  if (scene === null || isStarting(scene)) {
+  if (scene === null) {
+    return "No status of the cluster yet";
+  }
+  if (isStarting(scene)) {
     return "The cluster is starting…";
   }
   const primary = placeOf(scene.primaryRegion);
