@@ -1,5 +1,5 @@
 // Compares the CPU time of a month in kvorum/testing with that of one idle hour in another built checkout.
-// The method and the result are in docs/reference/benchmark.md.
+// See docs/internals/simulate.md#jumps-over-idle-time.
 import { execFileSync } from "node:child_process";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";

@@ -5,7 +5,7 @@ import { createProgram } from "../../packages/cli/src/program.ts";
 import { anchorOf, capitalize, code, page, prose, table } from "./markdown.ts";
 
 /** An option that this many commands share is described once, at the top of the page. */
-const COMMON_OPTION_COMMANDS_MIN = 10;
+const COMMON_OPTION_COMMANDS_MIN = 5;
 
 type Row = readonly [name: string, description: string];
 

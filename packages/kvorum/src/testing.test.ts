@@ -2,6 +2,8 @@
 import { createCluster } from "kvorum/testing";
 import { expect, test } from "vitest";
 
+const DAY_MS = 86_400_000;
+
 test("shop: Singapore reads before the write arrives", async () => {
   await using cluster = await createCluster("deploy");
   await cluster.client("us-east4").set(["price"], 12);
@@ -52,4 +54,26 @@ test("shop: a hold expires while Mumbai is cut off", async () => {
   cluster.heal();
   await cluster.caughtUp();
   expect((await cluster.client("ap-south-1").get(["hold", 7], { consistency: "eventual" })).value).toBeNull();
+});
+
+test("shop: a session expires after 30 days", async () => {
+  await using cluster = await createCluster("deploy");
+  const kv = cluster.client("us-east4");
+  await kv.set(["session"], "Ada", { expireIn: 30 * DAY_MS });
+  await cluster.advance(29 * DAY_MS);
+  expect((await kv.get(["session"])).value).toBe("Ada");
+  await cluster.advance(2 * DAY_MS);
+  expect((await kv.get(["session"])).value).toBeNull();
+});
+
+test("shop: a reminder arrives after a week", async () => {
+  await using cluster = await createCluster("deploy");
+  const kv = cluster.client("us-east4");
+  const reminders: unknown[] = [];
+  void kv.listenQueue((message) => void reminders.push(message));
+  await kv.enqueue("renew", { delay: 7 * DAY_MS });
+  await cluster.advance(6 * DAY_MS);
+  expect(reminders).toEqual([]);
+  await cluster.until(() => reminders.length > 0, 2 * DAY_MS);
+  expect(reminders).toEqual(["renew"]);
 });
