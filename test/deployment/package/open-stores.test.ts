@@ -150,10 +150,13 @@ test.for(ROUNDS)("deno serve --parallel, round %i: every thread has the same dat
 
 test.for(ROUNDS)("next build, round %i: four workers render pages from one store", async (round) => {
   const path = join(project.directory, `next-${round}`);
-  const ids = Array.from({ length: 2 * NEXT_WORKERS }, (_, id) => String(id));
+  const ids = Array.from({ length: 4 * NEXT_WORKERS }, (_, id) => String(id));
   mkdirSync(join(project.directory, "site", "app", "[id]"), { recursive: true });
   const experimental = { cpus: NEXT_WORKERS, staticGenerationMinPagesPerWorker: 1, staticGenerationMaxConcurrency: 1 };
+  write("site/package.json", '{ "type": "module" }');
   write("site/next.config.mjs", `export default ${JSON.stringify({ experimental })};`);
+  // With fewer routes, Next.js starts fewer workers.
+  write("site/app/page.jsx", "export default () => <p>home</p>;");
   write("site/app/layout.jsx", "export default ({ children }) => <html><body>{children}</body></html>;");
   write(
     "site/app/[id]/page.jsx",
@@ -173,7 +176,7 @@ test.for(ROUNDS)("next build, round %i: four workers render pages from one store
       `const kv = await (await import("kvorum")).openKv("${path}"); ${code}`,
     );
   await inStore(`await kv.set(["title"], "round ${round}");`);
-  await project.mustRun(
+  const output = await project.mustRun(
     "env",
     "NEXT_TELEMETRY_DISABLED=1",
     `KVORUM_KV_PATH=${path}`,
@@ -182,6 +185,7 @@ test.for(ROUNDS)("next build, round %i: four workers render pages from one store
     "build",
     "site",
   );
+  expect(output).toContain(`Generating static pages using ${NEXT_WORKERS} workers`);
   for (const id of ids) {
     expect(readFileSync(join(project.directory, "site/.next/server/app", `${id}.html`), "utf8")).toContain(
       `<p>round ${round}</p>`,
@@ -189,7 +193,8 @@ test.for(ROUNDS)("next build, round %i: four workers render pages from one store
   }
   const counts = `const workers = await Array.fromAsync(kv.list({ prefix: ["worker"] }));
     process.stdout.write((await kv.get(["pages"])).value + " pages, " + workers.length + " workers");`;
-  expect(await inStore(counts)).toBe(`${ids.length} pages, ${NEXT_WORKERS} workers`);
+  // Next.js may give one worker several batches of pages.
+  expect(await inStore(counts)).toMatch(new RegExp(`^${ids.length} pages, [2-${NEXT_WORKERS}] workers$`));
 });
 
 const RUNTIMES = {
