@@ -101,6 +101,18 @@ function problemsOf(report: Report, regions: readonly string[]): readonly string
   ].flatMap((problem) => (problem ? `${scenario}: ${problem}` : []));
 }
 
+interface Link {
+  readonly a: string;
+  readonly b: string;
+  readonly bandwidthBytesPerSecond: number;
+}
+
+/** Between the most distant regions, the built-in bandwidth is no higher than that of some scenarios' links. */
+function isMuchThinner({ a, b, bandwidthBytesPerSecond }: Link, regions: string): boolean {
+  const builtIn = createLatencyMatrix(topologyFrom(regions)).settings(a, b).bandwidthBytesPerSecond;
+  return a === regions.split(",")[0] && (builtIn ?? Number.POSITIVE_INFINITY) > 1.5 * bandwidthBytesPerSecond;
+}
+
 test.for(SEEDS)("topology %i: every built-in scenario passes, or is refused beforehand", OPTIONS, async (seed) => {
   const regions = drawRegions(seed);
   await using workplace = new Workplace();
@@ -133,6 +145,9 @@ test.for(SEED_RANGE === undefined ? [2] : SEEDS)(
         const file = join(workplace.directory, `${name}.yaml`);
         const scenario = parse(readFileSync(file, "utf8"));
         if (part === "links") {
+          if (!scenario.topology.links.some((link: Link) => isMuchThinner(link, topology))) {
+            continue;
+          }
           scenario.topology.links = [];
         } else {
           scenario.timeline = [];
