@@ -33,14 +33,17 @@ export function openEnvironment(options: EnvironmentOptions): BinaryDatabase {
   try {
     checkDataFile(join(options.directory, "data.mdb"));
     const settings = {
-      path: resolve(options.directory),
+      path: options.directory,
       noSubdir: false,
       pageSize: PAGE_SIZE_BYTES,
       overlappingSync: false,
       noSync: options.noSync,
       readOnly: options.readOnly ?? false,
     };
-    return needsHelper() ? new HelperEnvironment(settings) : openInThread(settings);
+    // Only for the helper: Node caches its working directory, so a node's resolved path is outdated after a rename.
+    return needsHelper()
+      ? new HelperEnvironment({ ...settings, path: resolve(settings.path) })
+      : openInThread(settings);
   } catch (error) {
     throw diskErrorFrom(error, { attempt: "open LMDB", directory: options.directory });
   }
