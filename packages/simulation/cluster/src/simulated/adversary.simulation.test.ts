@@ -6,6 +6,8 @@ import { createCluster } from "./create-cluster.ts";
 import type { SimDatacenter } from "./sim-datacenter.ts";
 
 const EVENTUAL = { consistency: "eventual" } as const;
+/** Without jumps, `datacenters` are the simulated ones and not views of them, so a test can reach their replicas. */
+const WITH_REPLICAS = { jumpsOverIdleTime: false };
 
 test("adversary: a program that reads back what it wrote in the leader's own region passes without it, and fails with it", async () => {
   await using cluster = await createCluster("deploy");
@@ -58,7 +60,7 @@ test("adversary: strong, session and bounded reads see what they always see", as
 });
 
 test("adversary: two reads served together each get their own level", async () => {
-  await using cluster = await createCluster("deploy", { adversaryBoundMs: 60_000 });
+  await using cluster = await createCluster("deploy", { ...WITH_REPLICAS, adversaryBoundMs: 60_000 });
   const home = cluster.client("us-east4");
   const { versionstamp } = await home.set(["a"], 1);
   const { epoch, index } = partsOfVersionstamp(versionstampFromBytes(hexToBytes(versionstamp)));
@@ -115,7 +117,7 @@ test("adversary: lists and batches are of one old state, counters and deleted ke
 });
 
 test("adversary: a pending watch fires once the change may be visible, and not before", async () => {
-  await using cluster = await createCluster("deploy");
+  await using cluster = await createCluster("deploy", WITH_REPLICAS);
   const home = cluster.client("us-east4");
   const { versionstamp } = await home.set(["a"], 1);
   cluster.adversary(2_000);
