@@ -6,7 +6,7 @@ import { type Observation, type Recording, runProgram } from "./run-program.ts";
 const [FIRST = 6, LAST = 12] = process.env.KVORUM_IDLE_SEEDS?.split("..").map(Number) ?? [];
 const SEEDS = Array.from({ length: LAST - FIRST + 1 }, (_, i) => FIRST + i);
 
-/** What two seeds of the same program differ by without jumps, in ms. */
+/** By how much the times of the two runs may differ, in ms. Each is estimated from its cause. */
 const JITTER_MS = {
   /** Delay spikes on the links of one call. */
   healthy: 100,

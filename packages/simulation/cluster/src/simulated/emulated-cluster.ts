@@ -99,7 +99,7 @@ export class EmulatedCluster extends FaultCalls<void> {
     return kv;
   }
 
-  /** Advances time. Virtual time needs no real waiting and jumps over idle stretches, so that a month takes seconds at most. */
+  /** Advances time. Virtual time needs no real waiting, and jumps over idle stretches. */
   async advance(durationMs: number): Promise<void> {
     await this.#time.advance(durationMs);
   }
