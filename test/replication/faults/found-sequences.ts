@@ -159,4 +159,22 @@ export const FOUND_SEQUENCES: readonly FoundSequence[] = [
     names: "a1 b1",
     script: "archive a1 7000; copy-disk a1 7000; restore a1 7000; roll-back a1 7000",
   },
+  {
+    name: "a lost claimant, in the region of the leader without a lease",
+    remedy: "remedy_force",
+    seed: 91196,
+    names: "a1 b1 b2 b3 c1 c2 c3",
+    script:
+      "clone a1 7000; lease-off a1 40; kill a1 7000; force c1 300 interrupted; rebuild b1,b2,b3 1989 interrupted; stop a1 7000; start a1 400; lose c1,c2 0; replace c2 40",
+    settings: { reads: { kind: "lease", clockDriftShareMax: 0.01 }, snapshotChunkBytes: 512 },
+  },
+  {
+    name: "a voter that follows the former host of a lost leader",
+    remedy: "remedy_stop_other_hosts",
+    seed: 91728,
+    names: "a1 a2 a3 b1 b2 b3",
+    script:
+      "stop b1,b2,b3 7000; remove a1,a2,a3 7000; stop b1,b2,b3 40; failover b1 13000; promote a1,a2,a3 7000; start b3 2000; rebuild a2,a3 131 interrupted; boot-old-host a1,a2,a3 0; lose a3,b1,b2 7000",
+    settings: { regionLeaseMs: 10000, logKeptBytesMax: 8192, checkpointIntervalMsMin: 1000, snapshotChunkBytes: 512 },
+  },
 ];

@@ -275,9 +275,19 @@ function leader(answers: Answers): readonly Finding[] {
           `${leading.datacenter} has no region lease, and acknowledges nothing`,
           "restore its links to a majority of the regions",
         ];
-  return [
-    { name, verdict: "bad", detail, remedy: findUnlistedAdvice(answers) ?? findWriteAdvice(answers) ?? ifCauseUnknown },
-  ];
+  const remedy = findUnlistedAdvice(answers) ?? findWriteAdvice(answers) ?? ifCauseUnknown;
+  return [{ name, verdict: "bad", detail, remedy: [...silentLeaderAdvice(answers), remedy].join("; ") }];
+}
+
+/** A voter forgets its leader after an election timeout. While it hears any process of that name, it refuses a forced failover. */
+function silentLeaderAdvice({ statuses, situation }: Answers): readonly string[] {
+  const isSilent = (name: string): boolean => !statuses.some(({ datacenter }) => datacenter === name);
+  const follower = statuses.find((it) => it.role === "follower" && it.leader !== null && isSilent(it.leader));
+  return follower === undefined || !situation.isOnHosts
+    ? []
+    : [
+        `${follower.datacenter} still follows ${follower.leader}. If that continues although the host of ${follower.leader} is down, first stop every other host that runs as ${follower.leader}, and keep its data`,
+      ];
 }
 
 /** If every node that responds was removed, the cluster continues at the nodes that told them so. */

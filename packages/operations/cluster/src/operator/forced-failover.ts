@@ -134,13 +134,19 @@ export function needsForce(statuses: readonly ClusterNodeStatus[], region: Regio
   return isCutOff(statuses, region, unknownAgeMs) || hasUnfinishedClaim(statuses, region);
 }
 
-/** Nodes that have promised an epoch, in this region or to it, stay out of the cluster until a forced failover is finished. */
+/**
+ * Nodes that have promised an epoch stay out of the cluster until a forced failover is finished. Their region or the claimant's finishes
+ * it. If the leader cannot serve without them, any region may.
+ */
 function hasUnfinishedClaim(statuses: readonly ClusterNodeStatus[], region: Region): boolean {
   const begunEpoch = Math.max(...statuses.map(({ epoch }) => epoch));
   const involved = statuses.flatMap(({ datacenter, runtime }) =>
     runtime !== undefined && runtime.promisedEpoch > begunEpoch ? [datacenter, runtime.promisedTo] : [],
   );
-  return statuses.some((status) => status.region === region && involved.includes(status.datacenter));
+  const isLeaderBlocked = findLeader(statuses) !== undefined && findServingLeader(statuses) === undefined;
+  return statuses.some(
+    (status) => involved.includes(status.datacenter) && (isLeaderBlocked || status.region === region),
+  );
 }
 
 function isServing({ role, lease, epoch, runtime }: ClusterNodeStatus): boolean {
