@@ -21,7 +21,8 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   FaultAction: faultActionText(),
   FaultInput: "The `fault` of a step in the timeline of a [scenario file](scenario-file.md).",
   ScenarioInput: "An object with the fields of a [scenario file](scenario-file.md).",
-  Scenario: "A validated `ScenarioInput`, with its defaults filled in, its durations in ms, and at least one phase.",
+  Scenario:
+    "A `ScenarioInput` after validation. Defaults are filled in, durations are in ms, and there is at least one phase.",
   TopologyInput: "An object with the fields of a [topology file](topology-file.md).",
   Machine: "A [machine profile](topology-file.md#machine), with its defaults filled in.",
   NodeStatus: "A node's response to the `Status` call of [admin.proto](../../proto/kvorum/v1/admin.proto).",
@@ -55,7 +56,7 @@ export function apiPage(): string {
     ),
     ...sections.flatMap(({ title, entries }) => [`## ${title}`, ...entries.flatMap(blocksOf)]),
     "## Referenced types",
-    "The declarations above use these names, which cannot be imported.",
+    "The declarations above use these types, but no entry point exports them.",
     ...referenced.flatMap(blocksOf),
   ]);
 }
@@ -122,6 +123,7 @@ function faultActionText(): string {
   return (
     "`Stage.inflict()` takes a [fault as in a timeline](scenario-file.md#timelinefault), or a `FaultAction`, such as " +
     '`{ kind: "slow-link", a: "us-east4", b: null, rttMs: 400 }`. A `FaultAction` names datacenters or regions, never roles such as `leader`. ' +
-    `\`b: null\` means every place other than \`a\`.\n\n${table(["`kind`", "Other fields"], rows.sort())}`
+    "`b: null` means every region or datacenter other than `a`." +
+    `\n\n${table(["`kind`", "Other fields"], rows.sort())}`
   );
 }

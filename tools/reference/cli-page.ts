@@ -15,8 +15,9 @@ export function cliPage(): string {
   const link = (command: Command): string => `[${command.name()}](#${anchorOf(nameOf(command))})`;
   const common = commonOptions(program);
   return page("Command line", [
-    "`kvorum help --all` lists the commands, and `kvorum COMMAND --help` prints the same information. A duration is written as `500ms` or `2s`; a default without " +
-      "a unit is in milliseconds. See also [exit codes](errors.md#exit-codes) and " +
+    "`kvorum help --all` lists the commands, and `kvorum COMMAND --help` prints a command's section of this page. " +
+      "Write a duration as `500ms` or `2s`. Where a default duration is shown without a unit, it is in milliseconds. " +
+      "See also [exit codes](errors.md#exit-codes) and " +
       "[environment variables](configuration.md#clients-and-the-command-line).",
     table(
       ["Group", "Commands"],

@@ -59,9 +59,10 @@ function configurationPage(): string {
   });
   return page("Configuration and environment", [
     "## Node",
-    "A node reads a JSON file (`--config` or `KVORUM_CONFIG`), then environment variables, then flags; later sources " +
-      "override earlier ones. Topology, certificate and token paths are relative to that file. `kvorum up` configures " +
-      "its nodes itself, and the [Docker image](../guides/containers.md) has defaults for a single node.",
+    "A node reads its settings from a JSON file (`--config` or `KVORUM_CONFIG`). Environment variables override the " +
+      "file, and flags override both. The paths of topology, certificate and token files are relative to the JSON " +
+      "file. `kvorum up` configures its nodes itself, and the [Docker image](../guides/containers.md) has defaults " +
+      "for a single node.",
     table(["Field", "Flag and variable", "Type", "Default", "Description"], rows),
     "The standard `OTEL_*` variables configure [tracing](telemetry.md#traces).",
     "## Clients and the command line",
@@ -115,11 +116,13 @@ const ROLE_TEXT = `a role: ${ROLES.join(", ")}`;
 
 function scenarioPage(): string {
   return page("Scenario file", [
-    "[How a scenario runs](scenarios.md) explains how these fields work together, and " +
-      "[schema.json](../../scenarios/schema.json) gives editors completion. A duration has a unit: `500ms`, `3s`, `1m 30s`.",
+    "[How a scenario runs](scenarios.md) explains how these fields work together. Editors can autocomplete them with " +
+      "[schema.json](../../scenarios/schema.json). A duration needs a unit: `500ms`, `3s`, `1m 30s`.",
     ...schemaBlocks(scenarioJsonSchema() as Schema).map((block) => block.replaceAll(ROLE_TEXT, "a [role](#roles)")),
     "## Roles",
-    `A fault's target can be a role, which is resolved when the fault is injected: ${ROLES.map(code).join(", ")}.`,
+    "A fault can target a role instead of a named datacenter or region. kvorum looks up which datacenter or region " +
+      "has the role when it injects the fault. " +
+      `The roles are ${ROLES.map(code).join(", ")}.`,
   ]);
 }
 
@@ -133,22 +136,31 @@ asia-southeast1;221;158;190
 Head office;12;95;
 \`\`\`
 
-Commas, semicolons or tabs separate the cells. Each pair of regions needs a time in only one direction; if both are given, their mean is used. Rows and columns such as \`Total\` and \`Average\` are skipped.
+Commas, semicolons or tabs separate the cells. Each pair of regions needs a time in only one direction.
+If both directions are given, kvorum uses their mean. Rows and columns such as \`Total\` and \`Average\` are skipped.
 
-A table may instead have one pair per row, such as \`us-east4,europe-west3,87.5\`. If it has several columns of times, kvorum uses the column headed median or
-p50, or else the column of means.
+A table may instead have one pair per row, such as \`us-east4,europe-west3,87.5\`.
+If it has several columns of times, kvorum uses the one whose heading says median or p50.
+Without such a column, it uses the one headed mean or average.
 
-Row and column labels are [region names](#region-names). If a label matches several regions, kvorum prefers the one in your topology, and then the first under [Cloud regions](#cloud-regions).
+Row and column labels are [region names](#region-names).
+If a label matches several regions, kvorum uses the one in your topology.
+If your topology has none of them, it uses the first one listed under [Cloud regions](#cloud-regions).
 An unknown label defines a custom region: \`Head office\` becomes \`head-office\`.
 
-These cities also define custom regions in a table: Amsterdam, Brussels, New Delhi, Québec City, Quincy, San Francisco, Washington DC and Zaragoza. So do Atlanta, Copenhagen, Johor Bahru, Malmö and Riyadh,
-unless your topology has a cloud region there.
+In a table, some city names mean a custom region, such as your office, instead of the nearby cloud region.
+They are Amsterdam, Brussels, New Delhi, Québec City, Quincy, San Francisco, Washington DC and Zaragoza.
+Atlanta, Copenhagen, Johor Bahru, Malmö and Riyadh are custom regions too,
+unless your topology has a cloud region in that city.
 
-Pairs that the table lacks keep their [built-in times](round-trips.md). Reports and \`kvorum up\` say which rows were used, and which times are not from
-the table. The table must include at least one region that has datacenters.`;
+The table must include at least one region that has datacenters.
+Pairs of regions that it lacks keep their [built-in times](round-trips.md).
+Reports and \`kvorum up\` say which rows were used, and which times are not from the table.`;
 
-const REGION_NAMES = `The names below work in \`--region\`, latency tables and lists of regions (\`--topology\`, \`--placement\`, a scenario's \`topology\`, \`createCluster\`). They are case-insensitive, and
-a command prints the region codes that it chose. A file's \`regions\` and \`clientRegion\` accept only codes.
+const REGION_NAMES = `The names below work in \`--region\`, latency tables and lists of regions
+(\`--topology\`, \`--placement\`, a scenario's \`topology\`, \`createCluster\`).
+Names are case-insensitive. A command prints the region code that it chose for each name.
+A topology file's \`regions\` and a scenario's \`clientRegion\` accept only codes.
 
 | Name | Examples | Region |
 |---|---|---|
@@ -157,21 +169,26 @@ a command prints the region codes that it chose. A file's \`regions\` and \`clie
 | A place [below](#cloud-regions) | \`Tokyo\`, \`sao paulo\`, \`Dublin\` | The region there, in the cloud that is chosen as below |
 | A cloud and a place | \`AWS Tokyo\` | That cloud's region there |
 
-If several clouds have a region in a place, kvorum prefers the cloud of the regions that you named by code, and then Google Cloud, AWS and Azure, in that order.
+A place such as \`Tokyo\` can have regions of several clouds. If you named other regions by code, kvorum prefers
+their cloud. Otherwise it prefers Google Cloud, then AWS, then Azure.
 
-There is one exception, for a list of places only. If one place is in AWS and Azure but not in Google Cloud, kvorum uses the first cloud that covers the whole list. So \`Virginia,Ireland,Mumbai\` is all AWS: \`us-east-1,eu-west-1,ap-south-1\`.
+Some places, such as Ireland, have regions of AWS and Azure but none of Google Cloud. If a list includes such a place
+and no region codes, kvorum uses one cloud for the whole list: AWS if it has every place, or else Azure if it does.
+So \`Virginia,Ireland,Mumbai\` is all AWS: \`us-east-1,eu-west-1,ap-south-1\`.
 
-A country is refused. So is an ambiguous name, such as \`Virginia\` in Azure; the error lists the candidates.
+A country such as \`Germany\` is refused, so name one of the places [below](#cloud-regions) instead.
+An ambiguous name is refused too, and the error lists the candidates. For example, Azure has two regions in Virginia.
 
-Separate names with commas, semicolons, spaces or line breaks. If a file has the same name as a place, \`--topology\` reads the file.`;
+Separate names with commas, semicolons, spaces or line breaks.
+If the value of \`--topology\` is both a place and the name of an existing file, kvorum reads the file.`;
 
 function topologyPage(): string {
   const whole = inputSchemaOf(topologySchema);
   const preset = inputSchemaOf(extendingTopologySchema).properties?.extends ?? {};
   return page("Topology file", [
-    "A YAML file for `--topology`; see the [example](local-clusters.md#topologies). A file that `extends` a preset " +
-      "needs no other field. Its fields under `profile` override the preset's one by one; any other field " +
-      "replaces the preset's field as a whole.",
+    "A YAML file for `--topology`; see the [example](local-clusters.md#topologies). If the file names a preset (a " +
+      "built-in topology) in `extends`, all other fields are optional. Each field that you set replaces the preset's " +
+      "whole field. Only `profile` is merged with the preset's, key by key.",
     ...schemaBlocks({ ...whole, properties: { extends: preset, ...whole.properties } }),
     "## Latency tables",
     LATENCY_TABLES,

@@ -15,7 +15,9 @@ export const SETTING_DESCRIPTIONS: Readonly<Record<keyof z.input<typeof settings
   peers:
     "Addresses of all datacenters, including this one. By default each is reached by its name, on this node's ports.",
   publishedPorts:
-    "The host ports that are mapped to each datacenter, as in `a=7410/8410,b=7411/8411` (gRPC/HTTP). A client that connects through one of them is given these ports instead of the addresses in `peers`. They must differ from the nodes' listening ports. `kvorum compose` sets this field.",
+    "The host ports that are mapped to each datacenter's container, as in `a=7410/8410,b=7411/8411` (gRPC/HTTP). If " +
+    "a client connects through one of these ports, the node advertises them to it instead of the addresses in " +
+    "`peers`. The host ports must differ from the ports that the nodes listen on. `kvorum compose` sets this field.",
   seed: "Random seed for the emulated WAN and election timeouts.",
   adversaryBoundMs: "Start with the adversary on: eventual reads miss writes that are more recent than this.",
   wanEnabled: "Emulate the topology's latency on all links (default: false).",
@@ -24,13 +26,16 @@ export const SETTING_DESCRIPTIONS: Readonly<Record<keyof z.input<typeof settings
     "The voters and learners of a new cluster; an existing one has them in its log. By default the primary region's datacenters vote.",
   reads: "How the leader confirms strong reads: by a quorum round, or by a lease, which assumes bounded clock drift.",
   regionLeaseMs:
-    "How long the primary region may serve without reaching a majority of regions; 0 disables the lease. Only a new or restored cluster reads this setting. An existing cluster keeps the value in its log.",
+    "The duration of the region lease: how long the primary region may keep serving while it cannot reach a majority " +
+    "of regions. 0 disables the lease. Only a new or restored cluster reads this setting. An existing cluster keeps " +
+    "the duration that is stored in its log.",
   operationsOpenMax: "Maximum client operations in flight; further ones fail with resource_exhausted.",
   connectionsMax: "Maximum connections per port; on Linux the open-file limit may lower it.",
   logKeptBytes: "Log retained for lagging datacenters; beyond it they need a snapshot.",
   pauseTimers: "Expire no keys and deliver no queue messages, to inspect restored data. Set it on every voter.",
   bootstrap:
-    "Whether a node with an empty disk may help to create a new cluster (default: true). Set it to false after the first start, so that a node that loses its disk waits for a peer with data.",
+    "Whether a node with an empty disk may help to create a new cluster (default: true). Set it to false after the " +
+    "first start. If the node then loses its disk, it waits for a peer that has the data.",
   accessToken:
     "Token that KV Connect clients must present, the same on all nodes. If neither it nor a root token is set, any token is accepted.",
   tlsCert: "Path of this node's certificate (PEM). TLS needs the certificate, the key and the CA.",

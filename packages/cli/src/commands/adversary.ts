@@ -16,7 +16,7 @@ interface AdversaryOptions extends OutputOptions {
 
 export function createAdversaryCommand(context: CliContext): Command {
   const on = new CliCommand("on")
-    .description("delay the visibility of writes to eventual reads at every datacenter")
+    .description("hide recent writes from eventual reads, at every datacenter")
     .addOption(
       new Option("--bound <duration>", "eventual reads miss writes that are more recent than this")
         .default(ADVERSARY_BOUND_MS_DEFAULT, "2s")

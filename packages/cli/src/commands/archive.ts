@@ -74,7 +74,7 @@ export function createArchiveCommand(context: CliContext): CliCommand {
     .addCommand(
       subcommand(
         "retire",
-        "stop monitoring an archive whose archiver was stopped for good; deletes nothing",
+        "tell the cluster to stop monitoring an archive that you no longer write to; deletes nothing",
         retire,
       ).sharedOptions("cluster"),
     );

@@ -35,7 +35,7 @@ responses; DENO_KV_ACCESS_TOKEN=TOKEN~NAME groups all connections of a program a
 
 function createStartCommand(context: CliContext): CliCommand {
   return new CliCommand("start")
-    .description("start recording eventual reads at every datacenter; discards a running audit")
+    .description("start recording eventual reads at every datacenter; if an audit is running, discard its results")
     .addOption(
       new Option("--prefix-parts <number>", "number of key parts by which reads are grouped")
         .default(AUDIT_PREFIX_PARTS_DEFAULT)
@@ -56,7 +56,7 @@ function createStopCommand(context: CliContext): CliCommand {
 
 function createReportCommand(context: CliContext): CliCommand {
   return new CliCommand("report")
-    .description("show stale reads by key prefix, region and call site, with their age and the worst cases")
+    .description("show stale reads and their age, grouped by key prefix, region and call site, and list the worst ones")
     .addOption(
       new Option("--min-age <duration>", "show only groups with a read at least this stale")
         .default(0)

@@ -47,11 +47,13 @@ interface BenchCommandOptions extends OutputOptions {
 
 export function createBenchCommand(context: CliContext): Command {
   return new CliCommand("bench")
-    .description("benchmark throughput and latency without the emulated WAN, against etcd or Deno if installed")
+    .description("benchmark throughput and latency without the emulated WAN; compare with etcd or Deno if installed")
     .addArgument(
       new Argument(
         "[part]",
-        "what to measure: cluster (the SDK on three datacenters), kv-connect (a Deno program on one), embedded, growth (scaling with size), tls, or bulk (import, backup and export)",
+        "what to measure: cluster (the SDK against three datacenters), kv-connect (a Deno program against one " +
+          "datacenter), embedded (the in-process store), growth (how costs grow with size), tls (the cost of TLS), " +
+          "or bulk (import, backup and export)",
       )
         .choices(PARTS)
         .default("cluster"),

@@ -90,7 +90,9 @@ function createExportCommand(context: CliContext): CliCommand {
 
 function createApplyCommand(context: CliContext): CliCommand {
   return new CliCommand("apply")
-    .description("reapply a quarantined branch's writes in order, with their checks; client retries are deduplicated")
+    .description(
+      "reapply a quarantined branch's writes in order, skipping any that fail a check or are already applied",
+    )
     .argument("<id>", "an id from `branch list`")
     .examples(`kvorum branch apply ${EXAMPLE_ID}`)
     .action((id: string, options: BranchOptions) =>
@@ -219,7 +221,7 @@ interface CertificateOptions extends OutputOptions {
 /** kvorum branch certificate: what a forced failover lost, queried from the old voters once they are back. */
 function createCertificateCommand(context: CliContext): CliCommand {
   return new CliCommand("certificate")
-    .description("ask the reachable former voters which writes a forced failover lost")
+    .description("list the writes that a forced failover lost, by asking the former voters that are reachable")
     .argument("<voters...>", "all voters of the ended epoch, including those that are still down")
     .addOption(
       new Option("--epoch <number>", "the ended epoch (default: the most recent)").argParser(

@@ -47,7 +47,7 @@ function createSizeCommand(context: CliContext): CliCommand {
 
 function createDropCommand(context: CliContext): CliCommand {
   return new CliCommand("drop")
-    .description("delete a database with its records and messages; the default database is emptied")
+    .description("delete a database with its records and queue messages; the default database is only emptied")
     .argument("<name>", NAME_TEXT)
     .examples("kvorum database drop sessions")
     .action((name: string, options: DatabaseOptions) =>

@@ -16,7 +16,7 @@ interface FidelityOptions extends OutputOptions {
 
 export function createFidelityCommand(context: CliContext): Command {
   return new CliCommand("fidelity")
-    .description("run a scenario on processes and on virtual time, and compare the distributions of lag and latency")
+    .description("run a scenario on real processes and in simulation, and compare the distributions of lag and latency")
     .argument("[scenario]", "a file in YAML or TypeScript, or the name of one in scenarios/")
     .option("--out <dir>", "output directory for both reports and fidelity.json (default: reports/NAME-fidelity)")
     .addOption(

@@ -23,7 +23,7 @@ const STDIN = "-";
 
 export function createImportCommand(context: CliContext): Command {
   return new CliCommand("import")
-    .description("import the output of `kvorum export` or a Deno KV file; idempotent")
+    .description("import a Deno KV file or the output of `kvorum export`; the import is idempotent")
     .argument("[file]", "input file; - for standard input", STDIN)
     .option("--from-deno <file>", "read a Deno KV SQLite file instead")
     .option("--resume", "continue an interrupted import of the same input")

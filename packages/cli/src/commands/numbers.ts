@@ -20,7 +20,7 @@ interface SumOptions extends WriteOptions {
 
 export function createSumCommand(context: CliContext): CliCommand {
   const command = new CliCommand("sum")
-    .description("add to a number; a missing key is set to the operand")
+    .description("add the operand to a key's numeric value; a missing key is set to the operand")
     .argument("<key>", KEY_HELP)
     .argument("<n>", "7 for a KvU64, which wraps around at 2^64, or 7n for a bigint; with --number for a number")
     .option("--number", "the operand is a JavaScript number, such as 0.5")

@@ -42,7 +42,7 @@ const PROCESS_FAULTS: readonly ProcessFault[] = [
   },
   {
     kind: "resume",
-    description: "resume a paused datacenter (SIGCONT); on remote hosts, only wait until its pause ends",
+    description: "resume a paused datacenter (SIGCONT); on a remote host, wait for its timed pause to end",
     needsProcess: true,
   },
   {
@@ -53,7 +53,7 @@ const PROCESS_FAULTS: readonly ProcessFault[] = [
   {
     kind: "restart",
     description:
-      "restart a datacenter with its data; for a region, restart its stopped datacenters, or all if none is stopped",
+      "restart a datacenter with its data. For a region, restart the datacenters that are down, or all if none is",
     needsProcess: false,
   },
   {

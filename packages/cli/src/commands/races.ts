@@ -20,7 +20,7 @@ Exit code 1 means that a race or a regression was found, that nothing could be c
 export function createRacesCommand(context: CliContext): Command {
   return new CliCommand("races")
     .description(
-      "find races in an application: run pairs of its recorded requests or scripted actions in many interleavings",
+      "find races in an application by running two of its requests or actions at a time, in many interleavings",
     )
     .argument("[file]", "a module that exports `actions`, or a recording (.json)")
     .option(

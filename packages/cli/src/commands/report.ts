@@ -30,7 +30,7 @@ function createOpenCommand(context: CliContext): CliCommand {
 
 function createShowCommand(context: CliContext): CliCommand {
   return new CliCommand("show")
-    .description("print a full report: every fault episode, check, p99 latency, recovery and workload")
+    .description("print a run's full report: faults and their effects, checks, p99 latencies, recovery and workloads")
     .argument("<dir>", "a report directory, or its report.json")
     .examples("kvorum report show reports/replication-lag")
     .action(async (path: string, options: OutputOptions) => {

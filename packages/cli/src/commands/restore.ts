@@ -23,7 +23,7 @@ export interface RestoreOptions extends OutputOptions {
 
 export function createRestoreCommand(context: CliContext): Command {
   return new CliCommand("restore")
-    .description("create a new cluster from a backup or an archive; start it with `kvorum up --data`")
+    .description("restore a backup or an archive into a new cluster, which you then start with `kvorum up --data`")
     .argument(
       "<file>",
       "a backup file, compressed or not; - for standard input; or an archive: s3://BUCKET/PREFIX or a directory",

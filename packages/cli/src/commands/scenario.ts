@@ -70,7 +70,7 @@ function createCheckCommand(context: CliContext): CliCommand {
 
 function createNewCommand(context: CliContext): CliCommand {
   return new CliCommand("new")
-    .description("create NAME.yaml or the script NAME.ts in scenarios/, or in the current directory")
+    .description("create NAME.yaml or the script NAME.ts, in scenarios/ if it exists, or else in the current directory")
     .argument(
       "<name>",
       "lower-case letters, digits and hyphens; with .ts or .mts, a script that measures replication lag",
@@ -85,7 +85,8 @@ function createNewCommand(context: CliContext): CliCommand {
     )
     .option(
       "--topology <name>",
-      `${TOPOLOGY_HELP} (default: deploy; with --from, the preset whose primary region matches the request profile's)`,
+      `${TOPOLOGY_HELP}. The default is the preset deploy. ` +
+        "With --from, it is the preset that has the same primary region as the profile",
     )
     .examples(
       "kvorum scenario new lag.ts --topology us-east-1,eu-central-1,ap-south-1",

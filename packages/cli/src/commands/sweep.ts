@@ -12,7 +12,7 @@ A path names a field of the scenario file or its topology:
 
 export function createSweepCommand(context: CliContext): Command {
   return new CliCommand("sweep")
-    .description("run a scenario with varying settings, to plot curves, find breaking points or rank regions")
+    .description("run a scenario over a range of settings, to plot a metric, find where a check fails or rank regions")
     .argument("<scenario>", "a file in YAML or TypeScript, or the name of one in scenarios/")
     .option("--vary <path=values>", "a list a,b,c, a range LOW..HIGH or LOW..HIGH:STEP; twice for a grid", collect)
     .addOption(

@@ -86,7 +86,10 @@ export const ERROR_CODES = {
   change_in_flight: {
     retryable: true,
     exitCode: 3,
-    when: "the cluster cannot make this change now. Either another membership change, leadership transfer or forced failover is in progress or came first; the target of a leadership transfer did not take over; the leader was just elected; or the command needs a higher cluster version",
+    when:
+      "the cluster cannot make this change now. Another membership change, leadership transfer or forced failover " +
+      "may be in progress, or may have happened first. The error also occurs if the leader was just elected, if the " +
+      "target of a leadership transfer did not take over, or if the command needs a higher cluster version",
     remedy: "wait for it (kvorum status shows the configuration) and retry",
   },
   bookmark_lost: {
@@ -141,7 +144,10 @@ export const ERROR_CODES = {
   expectation_failed: {
     retryable: false,
     exitCode: 1,
-    when: "a check failed, and the message says which. Either a membership change or forced failover was refused as unsafe; explore() found a failure; a command's atomic write kept conflicting; or the console is already running a scenario",
+    when:
+      "a check failed, and the message says which. The cluster may have refused a membership change or forced " +
+      "failover as unsafe. The error also occurs if `explore()` of `kvorum/testing` found a failure, if a command's " +
+      "atomic write kept conflicting, or if the console is already running a scenario",
     remedy: "",
   },
   cluster_not_found: {

@@ -12,7 +12,9 @@ export const keysSchema = z
     distribution: distributionSchema
       .optional()
       .describe(
-        "How keys are chosen. `latest` is zipf, favoring recently written keys. `hot-spot` sends hotPercent of the operations to a few keys. The default is `uniform`; with ycsb it is `zipf`, or `latest` for ycsb d.",
+        "How keys are chosen. `latest` is a Zipf distribution that favors recently written keys. `hot-spot` sends " +
+          "`hotPercent` of the operations to a few keys. The default is `uniform`. If the workload sets `ycsb`, the " +
+          "default is `zipf`, except that `ycsb: d` uses `latest`.",
       ),
     theta: z
       .number()

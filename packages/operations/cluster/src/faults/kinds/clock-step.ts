@@ -15,7 +15,7 @@ export const clockStep = defineFault({
   action: z.strictObject({ kind, datacenters, stepMs }),
   step: z
     .strictObject({ kind, target, stepMs })
-    .describe("Offsets the target's wall clocks by `stepMs`, until the step's `for` duration ends."),
+    .describe("Offsets the target's wall clocks by `stepMs`. If the step sets `for`, they reset after that time."),
   resolve: (step, places) => resolveTarget(step, places),
   needs: ["setWallOffset"],
   describe: ({ datacenters, stepMs }) => `the wall clock at ${datacenters.join(", ")} is off by ${stepMs} ms`,

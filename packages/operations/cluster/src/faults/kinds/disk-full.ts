@@ -8,7 +8,9 @@ const kind = z.literal("disk-full");
 
 export const diskFull = defineFault({
   action: z.strictObject({ kind, datacenters, freeBytes: z.int().min(0).nullable() }),
-  step: z.strictObject({ kind, target }).describe("Fills the target's disks, until the step's `for` duration ends."),
+  step: z
+    .strictObject({ kind, target })
+    .describe("Fills the target's disks. If the step sets `for`, the space is freed after that time."),
   resolve: (step, places) => ({ ...resolveTarget(step, places), freeBytes: 0 }),
   needs: ["fillDisks"],
   describe: ({ datacenters, freeBytes }) =>

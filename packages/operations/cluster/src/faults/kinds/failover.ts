@@ -10,7 +10,8 @@ const primaryDown = z
   .boolean()
   .optional()
   .describe(
-    "With `force`, asserts that the primary region is down, like `--primary-down`. It defaults to true if the cluster has no region lease and the timeline has killed or stopped all voters.",
+    "Asserts that the primary region is down, like `kvorum failover --primary-down`. It requires `force`. If the " +
+      "cluster has no region lease, and earlier steps have killed or stopped all voters, it defaults to true.",
   );
 
 export const failover = defineFault({

@@ -9,7 +9,7 @@ export const pause = defineFault({
   action: z.strictObject({ kind, datacenters }),
   step: z
     .strictObject({ kind, target })
-    .describe("Freezes the target's processes, until the step's `for` duration ends."),
+    .describe("Freezes the target's processes. If the step sets `for`, they resume after that time."),
   resolve: (step, places) => resolveTarget(step, places),
   needs: ["pause"],
   describe: ({ datacenters }) => `${subjectText(datacenters)} paused`,

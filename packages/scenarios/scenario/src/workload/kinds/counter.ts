@@ -28,7 +28,9 @@ const counterSchema = z
       .enum(["sum", "sum-min-max", "read-modify-write"])
       .default("sum")
       .describe(
-        "How to increment. `sum` commits one sum mutation. `sum-min-max` adds sum, min and max mutations of other keys to that commit. `read-modify-write` reads the counter, writes it with a check, and retries on conflict.",
+        "How to increment a counter. `sum` commits one sum mutation. `sum-min-max` does the same, and in that commit " +
+          "also applies a sum, a min and a max to three other keys. `read-modify-write` reads the counter, writes it " +
+          "with a check, and retries on conflict.",
       ),
   })
   .refine(...ONE_RATE)

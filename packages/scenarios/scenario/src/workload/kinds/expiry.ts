@@ -19,7 +19,7 @@ const expirySchema = z
   .strictObject({
     kind: z
       .literal("expiry")
-      .describe("Writes keys with and without expireIn, and checks that only the former expire."),
+      .describe("Writes some keys with `expireIn` and some without, and checks that only those with it expire."),
     ...loadFields,
   })
   .refine(...ONE_RATE)
