@@ -147,7 +147,7 @@ export interface SetMutation {
   readonly value: Value | null;
   /** ms since 1970 */
   readonly expireAtMs?: number;
-  /** from when the node reads the request */
+  /** from the arrival of the write (docs/reference/wire.md) */
   readonly expireInMs?: number;
 }
 
@@ -180,7 +180,7 @@ export interface Enqueue {
   readonly payload: Buffer;
   /** ms since 1970 */
   readonly deliverAtMs?: number;
-  /** from when the node reads the request; at most 30 days */
+  /** from the arrival of the write (docs/reference/wire.md); at most 30 days */
   readonly delayMs?: number;
   /** the payload is written there when every attempt has failed */
   readonly keysIfUndelivered: readonly Key[];
