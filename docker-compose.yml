@@ -60,6 +60,7 @@ services:
     networks: [us-east4, wan]
     volumes: [{ type: volume, source: us-east4-a, target: /data }]
     ports: ["127.0.0.1:7410:7400", "127.0.0.1:8410:8400"]
+    healthcheck: { interval: 5000ms }
   us-east4-b:
     <<: *datacenter
     profiles: [deploy]
@@ -68,6 +69,7 @@ services:
     networks: [us-east4, wan]
     volumes: [{ type: volume, source: us-east4-b, target: /data }]
     ports: ["127.0.0.1:7411:7400", "127.0.0.1:8411:8400"]
+    healthcheck: { interval: 5714ms }
   us-east4-c:
     <<: *datacenter
     profiles: [deploy]
@@ -76,6 +78,7 @@ services:
     networks: [us-east4, wan]
     volumes: [{ type: volume, source: us-east4-c, target: /data }]
     ports: ["127.0.0.1:7412:7400", "127.0.0.1:8412:8400"]
+    healthcheck: { interval: 6429ms }
   europe-west3-a:
     <<: *datacenter
     profiles: [deploy]
@@ -84,6 +87,7 @@ services:
     networks: [europe-west3, wan]
     volumes: [{ type: volume, source: europe-west3-a, target: /data }]
     ports: ["127.0.0.1:7420:7400", "127.0.0.1:8420:8400"]
+    healthcheck: { interval: 7143ms }
   europe-west3-b:
     <<: *datacenter
     profiles: [deploy]
@@ -92,6 +96,7 @@ services:
     networks: [europe-west3, wan]
     volumes: [{ type: volume, source: europe-west3-b, target: /data }]
     ports: ["127.0.0.1:7421:7400", "127.0.0.1:8421:8400"]
+    healthcheck: { interval: 7857ms }
   asia-southeast1-a:
     <<: *datacenter
     profiles: [deploy]
@@ -100,6 +105,7 @@ services:
     networks: [asia-southeast1, wan]
     volumes: [{ type: volume, source: asia-southeast1-a, target: /data }]
     ports: ["127.0.0.1:7430:7400", "127.0.0.1:8430:8400"]
+    healthcheck: { interval: 8571ms }
   asia-southeast1-b:
     <<: *datacenter
     profiles: [deploy]
@@ -108,6 +114,7 @@ services:
     networks: [asia-southeast1, wan]
     volumes: [{ type: volume, source: asia-southeast1-b, target: /data }]
     ports: ["127.0.0.1:7431:7400", "127.0.0.1:8431:8400"]
+    healthcheck: { interval: 9286ms }
 
   # Prints the addresses once every region serves, and serves the console. It has no access to the Docker engine.
   # The datacenters' logs are not attached; `docker compose logs` shows them.
@@ -207,4 +214,4 @@ volumes:
   asia-southeast1-a:
   asia-southeast1-b:
   single:
-# Checksum, by which `kvorum compose up` knows that it may replace this file: ac0cba11
+# Checksum, by which `kvorum compose up` knows that it may replace this file: fe82f3e0

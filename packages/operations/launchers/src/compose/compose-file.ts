@@ -45,6 +45,11 @@ export const CONTAINER_PORTS = { grpcPort: 7400, httpPort: 8400 } as const;
 const PORTS_PER_REGION = 10;
 /** Below the first region's ports, and above those that `kvorum up` takes for the default topology. */
 const CONSOLE_PORT = 7409;
+/**
+ * The image's interval. Each datacenter gets another one, up to twice as long: the engine takes about 60 ms of CPU time for a check,
+ * and checks that coincide delay a write by hundreds of milliseconds on two cores.
+ */
+const HEALTH_INTERVAL_MS_MIN = 5_000;
 /** The services that are no datacenter of the topology. */
 export const RESERVED_NAMES: readonly string[] = ["single", "scenario", "archive", CONSOLE_SERVICE];
 const CHECKSUM_LINE = /^# Checksum, by which .*: ([0-9a-f]{8})\n/m;
@@ -161,7 +166,7 @@ export function portOffsetsOf({ regions }: Topology, portOffset: number): Readon
 }
 
 function datacenterServices(topology: Topology, { wan, isOwn, volumeSuffix, portOffset }: ServiceSettings): string {
-  const services = [...portOffsetsOf(topology, portOffset)].map(([datacenter, offset], i) => {
+  const services = [...portOffsetsOf(topology, portOffset)].map(([datacenter, offset], i, { length }) => {
     const lines = [
       ...(i === 0 ? ["<<: *container", "build: *build"] : ["<<: *datacenter"]),
       ...(isOwn ? ["profiles: [deploy]"] : []),
@@ -171,6 +176,7 @@ function datacenterServices(topology: Topology, { wan, isOwn, volumeSuffix, port
       // In the short form, Compose would read a name of one letter as a Windows drive.
       `volumes: [{ type: volume, source: ${datacenter}${volumeSuffix}, target: /data }]`,
       `ports: ${publishedPorts(offset)}`,
+      `healthcheck: { interval: ${Math.round(HEALTH_INTERVAL_MS_MIN * (1 + i / length))}ms }`,
     ];
     return `  ${datacenter}:\n${lines.map((line) => `    ${line}\n`).join("")}`;
   });
