@@ -56,7 +56,7 @@ expectations:
 test("report: marks percentiles with too few samples, and those that scheduling delay dominates", async () => {
   const report = await runText(writesFrom("east", "duration: 1s"), PAIR);
   expect(textOf(report)).toMatch(/east +write +15\d ms \/ 1\d\d ms~\n/);
-  const delays = new SchedulingDelays(() => true);
+  const delays = new SchedulingDelays(() => 1_000);
   delays.add(null, [0]);
   delays.add(
     "east-a",

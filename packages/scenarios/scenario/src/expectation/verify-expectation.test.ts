@@ -236,12 +236,38 @@ test.for([
   [{ below: 2 }, "failed"],
   [{ above: 4 }, "failed"],
 ] as const)("verifyExpectation: scheduling delay explains a miss only up to its size: %j", ([bound, outcome]) => {
-  const delays = new SchedulingDelays(() => true);
+  const delays = new SchedulingDelays(() => 1_000);
   delays.add("asia-southeast1-a", [0.2]);
   const expectation = expectationSchema.parse({ ...ASIA, metric: "eventualReadMs", ...bound });
   expect(outcomeOf(verifyExpectation(expectation, { ...MEASURED, busy: BUSY, scheduling: delays.summarize() }))).toBe(
     outcome,
   );
+});
+
+// Nodes that always wake 50 ms late add 500 ms to a write, which explains an outage of up to 750 ms.
+test.for([
+  [{ rtoMs: 600, electMs: null }, { equals: 1 }, "inconclusive"],
+  [{ rtoMs: 600, electMs: null }, { equals: 0 }, "failed"],
+  [{ rtoMs: 600, electMs: null }, { equals: 3 }, "failed"],
+  [{ rtoMs: 600, electMs: 20 }, { equals: 1 }, "failed"],
+  [{ rtoMs: 900, electMs: null }, { equals: 1 }, "failed"],
+  [{ rtoMs: null, electMs: null }, { equals: 1 }, "failed"],
+] as const)("verifyExpectation: a second outage of %j makes the count %j %s", ([second, bound, outcome]) => {
+  const delays = new SchedulingDelays(() => 1_000);
+  delays.add("us-east4-a", [49.9]);
+  const crash = {
+    region: "us-east4",
+    atMs: 0,
+    rtoMs: 1_500,
+    detectMs: 1_300,
+    electMs: 20,
+    firstCommitMs: 180,
+    fault: "crash",
+  };
+  const report = { ...SAMPLE_REPORT, outages: [crash, { ...crash, atMs: 3_000, ...second }] };
+  const expectation = expectationSchema.parse({ metric: "outages.count", ...bound });
+  const check = verifyExpectation(expectation, { ...MEASURED, report, busy: BUSY, scheduling: delays.summarize() });
+  expect(outcomeOf(check)).toBe(outcome);
 });
 
 test("verifyExpectation: a sampled percentile among the failures passes only if its whole range does", () => {

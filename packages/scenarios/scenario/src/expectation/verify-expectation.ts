@@ -25,10 +25,10 @@ export interface CheckedMetrics {
   readonly rttMs: (clientRegion: string, region: string) => number;
   /** Why measured latencies are unreliable; null if they are reliable. */
   readonly busy: string | null;
-  /** Null on virtual time. */
+  /** Of the expectation's phase, if it names one. Null on virtual time. */
   readonly scheduling: Scheduling | null;
   /** What a metric may have been with the operations that a play omitted during stalls; undefined if it omitted none. */
-  readonly findUnstalled?: (expectation: Expectation, measured: number) => number | undefined;
+  readonly findUnstalled?: (measured: number) => number | undefined;
 }
 
 /** The expectation as one readable line: region, metric and bounds. */
@@ -44,7 +44,7 @@ export function formatExpectation(expectation: Expectation): string {
 export function verifyExpectation(expectation: Expectation, metrics: CheckedMetrics): Check {
   const check = verifyMeasured(expectation, metrics);
   const measured = findExpected(expectation, metrics.report)?.high;
-  const unstalled = check.ok && measured !== undefined ? metrics.findUnstalled?.(expectation, measured) : undefined;
+  const unstalled = check.ok && measured !== undefined ? metrics.findUnstalled?.(measured) : undefined;
   const { factor, format } = unitOf(expectation, metrics);
   if (unstalled === undefined || boundsOf(expectation, factor).every(({ holds }) => holds(unstalled))) {
     return check;
@@ -95,7 +95,11 @@ function verifyMeasured(expectation: Expectation, metrics: CheckedMetrics): Chec
   }
   const offBy = unit.format(Math.abs(found - missed.limit(found)));
   const check = { name, ok: false, detail: `${foundText}, which misses ${missed.text} by ${offBy}` };
-  const reason = findMachineCause(expectation, found - missed.limit(found), metrics);
+  const doubtful = countDoubtfulOutages(expectation, metrics);
+  const mayPass = Array.from({ length: doubtful }, (_, i) => found - i - 1).some((count) =>
+    bounds.every(({ holds }) => holds(count)),
+  );
+  const reason = mayPass ? DELAY_REASON : findMachineCause(expectation, found - missed.limit(found), metrics);
   return reason === null ? check : leaveUnchecked(check, reason);
 }
 
@@ -164,8 +168,21 @@ function findMachineCause(
     scheduling === null ? 0 : addedMsOf(scheduling, metric, PERCENTILES.find((it) => it === named) ?? "max");
   return Math.abs(excess) < SCHEDULING_ESTIMATE_MARGIN * addedMs &&
     (excess >= 0 || FROM_ACKNOWLEDGEMENT.includes(metric))
-    ? "scheduling delay on this machine explains the miss (--on sim has none)"
+    ? DELAY_REASON
     : null;
+}
+
+const DELAY_REASON = "scheduling delay on this machine explains the miss (--on sim has none)";
+
+/** A probe's write that only waits for a CPU can time out too. Such an outage has no election, and is no longer than the delay. */
+function countDoubtfulOutages(expectation: Expectation, { report, scheduling }: CheckedMetrics): number {
+  if (expectation.metric !== "outages.count" || scheduling === null) {
+    return 0;
+  }
+  const explainedMs = SCHEDULING_ESTIMATE_MARGIN * addedMsOf(scheduling, "writeMs", "max");
+  return report.outages
+    .filter(({ fault }) => expectation.fault === undefined || fault === expectation.fault)
+    .filter(({ electMs, rtoMs }) => electMs === null && rtoMs !== null && rtoMs < explainedMs).length;
 }
 
 /** Durations that start when a client gets an acknowledgement. They are the only ones that a delay can also shorten. */

@@ -1,36 +1,51 @@
 // Measures scheduling delay, how late a sleeping process wakes, and estimates what it adds to an operation.
 //
-// An operation waits for several wake-ups, of the runner and of nodes. The estimate is the distribution of the sum of that many
-// samples, drawn independently. It does not cover time in the kernel, in Docker's port proxy or on a shared disk.
-import { createPrng, formatMs } from "@kvorum/base";
+// An operation waits for several wake-ups, of the runner and of nodes. The estimate starts such an operation at a random moment, and
+// draws each delay from the samples that follow that moment, because a burst of load delays every wake-up during it.
+// It does not cover time in the kernel, in Docker's port proxy or on a shared disk.
+import { countBefore, createPrng, formatMs } from "@kvorum/base";
 import type { ClusterClock } from "@kvorum/cluster";
 import { type Distribution, DurationHistogram, SCHEDULING_SAMPLE_INTERVAL_MS } from "@kvorum/measurements";
 import type { Scheduling } from "@kvorum/report";
 import { findCoarseTimerTickMs } from "@kvorum/runtime";
-import { BUSY_WAKE_DELAY_MS, SCHEDULING_DRAWS, WAKE_UPS } from "../limits.ts";
+import { BUSY_WAKE_DELAY_MS, SCHEDULING_DRAWS, SCHEDULING_WINDOW_SAMPLES, WAKE_UPS } from "../limits.ts";
+import type { PlacedPhase } from "../schema/run-plan.ts";
+
+/** A wake-up that was due at `atMs`, since the start of the load. */
+interface Sample {
+  readonly atMs: number;
+  readonly delayMs: number;
+}
 
 export class SchedulingDelays {
-  readonly #isRecording: () => boolean;
+  readonly #findRecordedMs: () => number | null;
   /** By datacenter; null is the runner. */
-  readonly #samplesMs = new Map<string | null, number[]>();
+  readonly #samples = new Map<string | null, Sample[]>();
 
-  /** @param isRecording whether the run is in a recorded phase now */
-  constructor(isRecording: () => boolean) {
-    this.#isRecording = isRecording;
+  /** @param findRecordedMs the time since the start of the load; null outside the recorded phases */
+  constructor(findRecordedMs: () => number | null) {
+    this.#findRecordedMs = findRecordedMs;
   }
 
-  /** @param datacenter null for the runner */
+  /**
+   * @param datacenter null for the runner
+   * @param delaysMs of consecutive timers, the last of which has just fired
+   */
   add(datacenter: string | null, delaysMs: readonly number[]): void {
-    if (this.#isRecording() && delaysMs.length > 0) {
-      const samplesMs = this.#samplesMs.get(datacenter) ?? [];
-      for (const delayMs of delaysMs) {
-        // A long delay also kept the next samples from being taken (coordinated omission).
-        for (let restMs = Math.max(0, delayMs); restMs >= 0; restMs -= SCHEDULING_SAMPLE_INTERVAL_MS) {
-          samplesMs.push(restMs);
-        }
-      }
-      this.#samplesMs.set(datacenter, samplesMs);
+    const nowMs = this.#findRecordedMs();
+    if (nowMs === null || delaysMs.length === 0) {
+      return;
     }
+    const samples = this.#samples.get(datacenter) ?? [];
+    let firedAtMs = delaysMs.reduce((atMs, delayMs) => atMs - SCHEDULING_SAMPLE_INTERVAL_MS - delayMs, nowMs);
+    for (const delayMs of delaysMs) {
+      firedAtMs += SCHEDULING_SAMPLE_INTERVAL_MS + delayMs;
+      // A long delay also kept the next samples from being taken (coordinated omission).
+      for (let restMs = Math.max(0, delayMs); restMs >= 0; restMs -= SCHEDULING_SAMPLE_INTERVAL_MS) {
+        samples.push({ atMs: Math.max(firedAtMs - restMs, samples.at(-1)?.atMs ?? 0), delayMs: restMs });
+      }
+    }
+    this.#samples.set(datacenter, samples);
   }
 
   /** Samples this process until `signal` is aborted. The runner's own work counts too, since it is not the cluster's. */
@@ -42,31 +57,45 @@ export class SchedulingDelays {
     }
   }
 
-  summarize(): Scheduling {
-    const runner = this.#samplesMs.get(null) ?? [];
-    const byNode = [...this.#samplesMs].filter(([datacenter]) => datacenter !== null).map(([, samplesMs]) => samplesMs);
-    const meanMs = (samplesMs: readonly number[]): number => samplesMs.reduce((a, b) => a + b) / samplesMs.length;
-    // A fair scheduler delays the busiest process most. That is normally the leader, which every replicated operation passes.
-    const [mostDelayed = []] = byNode.toSorted((a, b) => meanMs(b) - meanMs(a));
+  /** Of one phase, or else of the whole run. */
+  summarize({ fromMs, durationMs }: Pick<PlacedPhase, "fromMs" | "durationMs"> = WHOLE_RUN): Scheduling {
+    const within = (samples: readonly Sample[]): readonly Sample[] =>
+      samples.filter(({ atMs }) => fromMs <= atMs && atMs < fromMs + durationMs);
+    const meanMs = (samples: readonly Sample[]): number =>
+      within(samples).reduce((sum, { delayMs }, _, { length }) => sum + delayMs / length, 0);
+    const runner = this.#samples.get(null) ?? [];
+    const nodes = [...this.#samples].filter(([datacenter]) => datacenter !== null).map(([, samples]) => samples);
+    const starts = within([runner, ...nodes].flat());
     const random = createPrng(0, "scheduling");
-    const drawMs = (samplesMs: readonly number[], count: number): number =>
-      Array.from({ length: count }, () => samplesMs[Math.floor(random.float() * samplesMs.length)] ?? 0).reduce(
-        (a, b) => a + b,
-      );
-    const added = (path: keyof typeof WAKE_UPS, nodes: readonly number[]): Distribution =>
+    const pickIndex = (count: number): number => Math.floor(random.float() * count);
+    const wake = (samples: readonly Sample[], count: number, startMs: number): number => {
+      let nowMs = startMs;
+      for (let i = 0; i < count; i++) {
+        const next = countBefore(samples, ({ atMs }) => atMs < nowMs);
+        const first = Math.max(0, Math.min(next, samples.length - SCHEDULING_WINDOW_SAMPLES));
+        nowMs += samples[first + pickIndex(Math.min(SCHEDULING_WINDOW_SAMPLES, samples.length))]?.delayMs ?? 0;
+      }
+      return nowMs;
+    };
+    const added = (path: keyof typeof WAKE_UPS, serving: readonly (readonly Sample[])[]): Distribution =>
       distributionOf(
-        Array.from(
-          { length: SCHEDULING_DRAWS },
-          () => drawMs(runner, WAKE_UPS[path].runner) + drawMs(nodes, WAKE_UPS[path].nodes),
-        ),
+        Array.from({ length: SCHEDULING_DRAWS }, () => {
+          const startMs = starts[pickIndex(starts.length)]?.atMs ?? fromMs;
+          const node = serving[pickIndex(serving.length)] ?? [];
+          return wake(node, WAKE_UPS[path].nodes, wake(runner, WAKE_UPS[path].runner, startMs)) - startMs;
+        }),
       );
+    // A fair scheduler delays the busiest process most. That is normally the leader, which every replicated operation passes.
+    const mostDelayed = nodes.toSorted((a, b) => meanMs(b) - meanMs(a)).slice(0, 1);
     return {
-      runnerMs: distributionOf(runner),
-      nodesMs: distributionOf(byNode.flat()),
-      addedMs: { local: added("local", byNode.flat()), replicated: added("replicated", mostDelayed) },
+      runnerMs: distributionOf(within(runner).map(({ delayMs }) => delayMs)),
+      nodesMs: distributionOf(within(nodes.flat()).map(({ delayMs }) => delayMs)),
+      addedMs: { local: added("local", nodes), replicated: added("replicated", mostDelayed) },
     };
   }
 }
+
+const WHOLE_RUN = { fromMs: 0, durationMs: Infinity } as const;
 
 /** Why the run's latencies are unreliable as a whole; null if the machine was not busy. */
 export function findBusyReason({ runnerMs, nodesMs }: Scheduling): string | null {

@@ -90,13 +90,15 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
     ...(findings.failovers.some(({ forced }) => forced) && { quarantinedIn: findings.spaceTimeTraces.quarantinedIn }),
     consistency: findings.consistency,
     checks: [
-      ...expected(scenario.expectations, {
-        report: measured,
-        rttMs,
-        busy: findings.busy,
-        scheduling: findings.scheduling,
-        findUnstalled: (expectation, value) => findUnstalled(expectation, value, { ...findings, omissions }),
-      }),
+      ...scenario.expectations.map((expectation) =>
+        verifyExpectation(expectation, {
+          report: measured,
+          rttMs,
+          busy: findings.busy,
+          scheduling: schedulingFor(expectation, findings),
+          findUnstalled: (value) => findUnstalled(expectation, value, { ...findings, omissions }),
+        }),
+      ),
       ...runChecks(findings, cluster.topology, estimated !== null),
     ],
   };
@@ -344,8 +346,10 @@ function topologyOf(topology: Topology, { statuses }: Findings): ReportTopology 
   };
 }
 
-function expected(expectations: readonly Expectation[], measurements: CheckedMetrics): readonly Check[] {
-  return expectations.map((expectation) => verifyExpectation(expectation, measurements));
+/** A burst of load that is rare in the run can dominate a short phase, and says nothing about the other phases. */
+function schedulingFor(expectation: Expectation, { plan, scheduling, schedulingIn }: Findings): Findings["scheduling"] {
+  const phase = plan.phases.find(({ name }) => "phase" in expectation && name === expectation.phase);
+  return phase === undefined ? scheduling : schedulingIn(phase);
 }
 
 const DROPPED_CHECK: Check = {

@@ -11,7 +11,7 @@ import type { AcknowledgedWrites, MissingWrites } from "../recording/acknowledge
 import type { EventualRead } from "../recording/eventual-reads.ts";
 import type { Reconnections } from "../recording/reconnections.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
-import type { RunPlan } from "../schema/run-plan.ts";
+import type { PlacedPhase, RunPlan } from "../schema/run-plan.ts";
 import type { ScriptRun } from "../script/script-run.ts";
 import type { Traces } from "../traces/collect-traces.ts";
 import type { WorkloadDriver } from "../workload/workload-driver.ts";
@@ -25,6 +25,7 @@ export interface Findings {
   readonly busy: string | null;
   /** Null on virtual time. */
   readonly scheduling: Scheduling | null;
+  readonly schedulingIn: (phase: PlacedPhase) => Scheduling | null;
   readonly plan: RunPlan;
   /** Before the load. */
   readonly statuses: readonly ClusterNodeStatus[];

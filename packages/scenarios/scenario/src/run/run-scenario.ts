@@ -132,9 +132,10 @@ class Run {
     const hasFunctions = scenario.workloads.some(({ kind }) => kind === "function");
     this.#recorder = new RunRecorder({ ...this.#plan, hasFunctions }, timeAboveQueriesOf(scenario, this.#plan));
     const { clock, topology, mode } = this.#cluster;
-    this.#scheduling = new SchedulingDelays(
-      () => this.#recorder.originAtMs > 0 && isRecordedAt(this.#plan, clock.nowMs() - this.#recorder.originAtMs),
-    );
+    this.#scheduling = new SchedulingDelays(() => {
+      const atMs = clock.nowMs() - this.#recorder.originAtMs;
+      return this.#recorder.originAtMs > 0 && isRecordedAt(this.#plan, atMs) ? atMs : null;
+    });
     this.#observed = this.#cluster.nodes.map((node) =>
       observedNode(node, {
         commitsFromIndex: () => this.#monitor.nextIndex,
@@ -238,6 +239,7 @@ class Run {
       mode: this.#cluster.mode,
       aborted: this.#signal.aborted,
       scheduling,
+      schedulingIn: (phase) => scheduling && this.#scheduling.summarize(phase),
       busy: scheduling && findBusyReason(scheduling),
       plan: this.#plan,
       statuses,
