@@ -10,6 +10,7 @@ import { INSTALL_TIMEOUT_MS, InstalledProject } from "./installed-project.ts";
 const BUN_PACKAGE = `@oven/bun-${process.platform}-${process.arch === "arm64" ? "aarch64" : process.arch}`;
 const TOOLS = [
   `${BUN_PACKAGE}@1.5`,
+  "@yarnpkg/cli-dist@4",
   "esbuild@0.28",
   "jest@30",
   "jest-environment-jsdom@30",
@@ -171,6 +172,35 @@ test(
     await other.mustRun(pnpm, "add", "--store-dir", "store", packed);
     expect(await other.run(["node", "client.mjs", "./data"])).toEqual(OK);
     expect(await other.mustRun(pnpm, "exec", "kvorum", "--version")).toMatch(/^\d+\.\d+\.\d+$/m);
+  },
+  INSTALL_TIMEOUT_MS,
+);
+
+test(
+  "Yarn's Plug'n'Play: the embedded store works, and a cluster's backup restores",
+  async () => {
+    using other = new InstalledProject();
+    for (const program of ["client.mjs", "exercise.mjs"]) {
+      cpSync(join(project.directory, program), join(other.directory, program));
+    }
+    const registry = (await other.mustRun("npm", "config", "get", "registry")).trim();
+    const settings = { npmRegistryServer: registry, globalFolder: "./.global", enableTelemetry: false };
+    writeFileSync(join(other.directory, ".yarnrc.yml"), JSON.stringify(settings));
+    writeFileSync(join(other.directory, "package.json"), "{}");
+    const yarn = (line: string) =>
+      other.mustRun(join(project.directory, "node_modules", ".bin", "yarn"), ...line.split(" "));
+    await yarn(`add kvorum@file:${packed}`);
+    expect(await yarn("node client.mjs ./data")).toMatch(/^ok$/m);
+
+    const up = "kvorum up --topology local --no-wan --no-console --detach";
+    await using cleanup = new AsyncDisposableStack();
+    await yarn(up);
+    cleanup.defer(async () => void (await yarn("kvorum down")));
+    await yarn('kvorum set ["user"] "Ada"');
+    await yarn("kvorum backup first.backup");
+    await yarn("kvorum down");
+    await yarn(`${up} --restore first.backup --data restored`);
+    expect(await yarn('kvorum get ["user"]')).toContain("Ada");
   },
   INSTALL_TIMEOUT_MS,
 );

@@ -1,7 +1,8 @@
 // The checks of `kvorum doctor`, one function each.
 
 import { spawnSync } from "node:child_process";
-import { mkdtemp, open, rm } from "node:fs/promises";
+import { closeSync, fdatasyncSync, openSync, writeSync } from "node:fs";
+import { mkdtemp, rm } from "node:fs/promises";
 import { freemem, totalmem } from "node:os";
 import { join, resolve } from "node:path";
 import { checkTlsFiles, peerName } from "@kvorum/access";
@@ -97,12 +98,13 @@ async function checkDisk({ directory }: CliContext): Promise<Finding> {
 async function medianFsyncMs(directory: string): Promise<number> {
   const trial = await mkdtemp(join(directory, ".kvorum-doctor-"));
   try {
-    await using file = await open(join(trial, "flush"), "w");
+    const file = openSync(join(trial, "flush"), "w");
+    using _closing = { [Symbol.dispose]: (): void => closeSync(file) };
     const samplesMs: number[] = [];
     for (let sample = 0; sample < FSYNC_SAMPLES; sample++) {
-      await file.write(Buffer.alloc(4_096, sample));
+      writeSync(file, Buffer.alloc(4_096, sample));
       const startedAtMs = performance.now();
-      await file.datasync();
+      fdatasyncSync(file);
       samplesMs.push(performance.now() - startedAtMs);
     }
     return medianOf(samplesMs) ?? 0;

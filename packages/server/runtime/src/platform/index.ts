@@ -7,6 +7,7 @@ export {
   obeyControlFiles,
   signalByFile,
 } from "./control-files.ts";
+export { flushFile, flushFileData, syncDirectory } from "./flush.ts";
 export { livenessOf, type ProcessIdentity, readProcessIdentity } from "./process-identity.ts";
 export {
   findProcessInfo,
@@ -17,6 +18,5 @@ export {
   signalProcess,
 } from "./process-table.ts";
 export { formatExport } from "./shell-syntax.ts";
-export { syncDirectory } from "./sync-directory.ts";
 export { currentUserName } from "./user-name.ts";
 export { readVolumeId } from "./volume-id.ts";

@@ -2,7 +2,7 @@
 import { closeSync, fdatasyncSync, openSync, renameSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { dirname } from "node:path";
-import { syncDirectory } from "@kvorum/runtime/platform";
+import { flushFile, flushFileData, syncDirectory } from "@kvorum/runtime/platform";
 
 /**
  * Throws unless this thread still holds the data directory. Background work can outlast the lock, and the path may then lead to
@@ -21,7 +21,7 @@ export async function replaceFile(path: string, contents: string | Uint8Array, a
   try {
     assertHeld?.(); // The next holder would use this same file.
     await file.writeFile(contents);
-    await file.sync();
+    await flushFile(file.fd);
   } finally {
     await file.close();
   }
@@ -34,7 +34,7 @@ export async function replaceFile(path: string, contents: string | Uint8Array, a
 export async function syncFile(path: string): Promise<void> {
   const file = await open(path, "r+");
   try {
-    await file.datasync();
+    await flushFileData(file.fd);
   } finally {
     await file.close();
   }

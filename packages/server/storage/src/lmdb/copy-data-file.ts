@@ -5,6 +5,7 @@
 // later. Free pages are copied too, in whatever state they are.
 import { closeSync, openSync } from "node:fs";
 import { open } from "node:fs/promises";
+import { flushFileData } from "@kvorum/runtime/platform";
 import type { AssertHeld } from "../disk/synced-file.ts";
 import { COPY_STEP_BYTES } from "../limits.ts";
 import { readMetaPages } from "./data-file.ts";
@@ -45,7 +46,7 @@ export async function copyDataFile(
         await target.writeFile(buffer.subarray(0, bytesRead));
         position += bytesRead;
         if (position < usedBytes) {
-          await target.datasync();
+          await flushFileData(target.fd);
           assertHeld?.();
         }
       }
