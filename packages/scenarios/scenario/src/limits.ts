@@ -174,7 +174,7 @@ export const WARM_UP = {
 export const WAKE_UPS = { local: { runner: 2, nodes: 5 }, replicated: { runner: 2, nodes: 10 } } as const;
 /** Sums from which the added delay is estimated: ten lie beyond the highest percentile of a report. */
 export const SCHEDULING_DRAWS = 10_000;
-/** A wake-up's delay is drawn from this many consecutive samples. They span one read of the journal, which is how exactly a node's are dated. */
+/** A wake-up's delay is drawn from this many consecutive samples. They span 250 ms, the precision of a node's sample times. */
 export const SCHEDULING_WINDOW_SAMPLES = 5;
 /** Scheduling delay explains a miss of up to this many times its estimate, which is off by about a third on an overloaded machine. */
 export const SCHEDULING_ESTIMATE_MARGIN = 1.5;

@@ -46,7 +46,7 @@ const PORTS_PER_REGION = 10;
 /** Below the first region's ports, and above those that `kvorum up` takes for the default topology. */
 const CONSOLE_PORT = 7409;
 /**
- * The image's interval. Each datacenter gets another one, up to twice as long: the engine takes about 60 ms of CPU time for a check,
+ * The image's health check interval. Each datacenter gets a different one, up to twice as long. The engine takes about 60 ms of CPU time for a check,
  * and checks that coincide delay a write by hundreds of milliseconds on two cores.
  */
 const HEALTH_INTERVAL_MS_MIN = 5_000;

@@ -174,7 +174,7 @@ function findMachineCause(
 
 const DELAY_REASON = "scheduling delay on this machine explains the miss (--on sim has none)";
 
-/** A probe's write that only waits for a CPU can time out too. Such an outage has no election, and is no longer than the delay. */
+/** A probe's write that only waits for a CPU can time out too. Such an outage has no election, and is about as short as the delay. */
 function countDoubtfulOutages(expectation: Expectation, { report, scheduling }: CheckedMetrics): number {
   if (expectation.metric !== "outages.count" || scheduling === null) {
     return 0;
