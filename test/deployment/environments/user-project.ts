@@ -70,7 +70,8 @@ export class UserProject implements AsyncDisposable {
   }
 
   /** A new terminal of the user. It is closed with the project. */
-  async open({ directory = this.directory, node = this.environment.node }: Place = {}): Promise<Terminal> {
+  async open(place: Place = {}): Promise<Terminal> {
+    const { directory = this.directory, node = this.environment.node, variables, programs = [] } = place;
     const cache = this.toolbox.cacheOf(this.user);
     const inherited = Object.entries(environmentOfOthers()).filter(
       ([name]) => !/^(?:npm_|XDG_|COMPOSE_|INIT_CWD)/.test(name),
@@ -78,7 +79,7 @@ export class UserProject implements AsyncDisposable {
     const bins = [directory, this.directory, this.checkout].map((path) => join(path, "node_modules", ".bin"));
     const environment = {
       ...Object.fromEntries(inherited),
-      PATH: [...(await this.toolbox.pathFor(node)), ...bins, PATH_OF_OTHERS].join(delimiter),
+      PATH: [...programs, ...(await this.toolbox.pathFor(node)), ...bins, PATH_OF_OTHERS].join(delimiter),
       HOME: join(this.sandbox, "home"),
       TMPDIR: join(this.sandbox, "tmp"),
       XDG_CACHE_HOME: cache,
@@ -94,6 +95,7 @@ export class UserProject implements AsyncDisposable {
       no_proxy: "127.0.0.1",
       // The image's tag. The other tests use kvorum:dev.
       KVORUM_VERSION: this.name,
+      ...variables,
     };
     return this.#cleanup.use(new Terminal(directory, { environment, user: this.user }));
   }
@@ -117,4 +119,7 @@ export class UserProject implements AsyncDisposable {
 export interface Place {
   readonly directory?: string;
   readonly node?: Environment["node"];
+  readonly variables?: NodeJS.ProcessEnv;
+  /** Directories that come first on the PATH. */
+  readonly programs?: readonly string[];
 }

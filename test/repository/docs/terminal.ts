@@ -34,13 +34,18 @@ export class Job {
     });
   }
 
-  /** Presses Ctrl-C, which signals the whole process group. @returns the exit code */
+  /** Presses Ctrl-C. @returns the exit code */
   interrupt(): Promise<number | null> {
+    this.signal("SIGINT");
+    return this.exitCode;
+  }
+
+  /** Signals the whole process group, as a terminal does. */
+  signal(name: NodeJS.Signals): void {
     const { pid, exitCode, signalCode } = this.#child;
     if (pid !== undefined && exitCode === null && signalCode === null) {
-      process.kill(-pid, "SIGINT");
+      process.kill(-pid, name);
     }
-    return this.exitCode;
   }
 }
 
