@@ -2,6 +2,7 @@
 import { hasPeerName, peerName } from "@kvorum/access";
 import { counted } from "@kvorum/base";
 import { type Problem, recoveryCommand, type Situation } from "@kvorum/cluster";
+import { CONNECTION_REASONS } from "@kvorum/protocol";
 import type { Examination, Examined } from "./examine-cluster.ts";
 import { type Finding, findingsOf } from "./finding.ts";
 import { CERTIFICATE_DAYS_MIN, DAY_MS } from "./limits.ts";
@@ -86,15 +87,9 @@ function reachProblems(
     return closed;
   }
   const what = `the port is open, and a call fails: ${failure.details.reason ?? failure.message}`;
-  return [
-    ...closed,
-    {
-      verdict: "bad",
-      where: datacenter,
-      what,
-      remedy: 'check "grpcPort" and "tls" in the cluster file, then its log',
-    },
-  ];
+  const settings = failure.details.reason === CONNECTION_REASONS.needsTls ? '"grpcPort" and "tls"' : '"grpcPort"';
+  const remedy = isOnHosts ? `check ${settings} in the cluster file, then its log` : "check its log";
+  return [...closed, { verdict: "bad", where: datacenter, what, remedy }];
 }
 
 function exposureProblems({ datacenter: where, status }: Examined): readonly Problem[] {

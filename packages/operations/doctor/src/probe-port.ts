@@ -42,6 +42,7 @@ export async function probeHandshake(node: DatacenterRecord, port: number): Prom
       return { address, kind: "closed", code: "ETIMEDOUT" };
     }
     const code = String(error instanceof Error && "code" in error ? error.code : error);
-    return { address, kind: isOpen ? "untrusted" : "closed", code };
+    // A forwarded port accepts a connection, and then closes it if its node is down.
+    return { address, kind: isOpen && code !== "ECONNRESET" ? "untrusted" : "closed", code };
   }
 }

@@ -9,6 +9,7 @@ import type {
 } from "@grpc/grpc-js";
 import { KvorumError, mustExist } from "@kvorum/base";
 import { closedError } from "./client/call-error.ts";
+import { explainClosedConnection } from "./client/closed-connection.ts";
 import {
   KEEPALIVE_INTERVAL_MS,
   KEEPALIVE_TIMEOUT_MS,
@@ -44,6 +45,8 @@ export interface CallAttempt {
   readonly timeoutMs: number;
   /** The connection's in-flight calls. Closing them cancels this call. */
   readonly calls: OpenCalls;
+  /** The node's address, if the connection has no TLS. */
+  readonly plainAddress?: string | undefined;
 }
 
 /**
@@ -52,7 +55,7 @@ export interface CallAttempt {
  * @throws KvorumError closed — the connection was closed before the response arrived
  */
 export function callUnary<Response>(
-  { attempt, timeoutMs, calls }: CallAttempt,
+  { attempt, timeoutMs, calls, plainAddress }: CallAttempt,
   start: (options: CallOptions, callback: requestCallback<Response>) => ClientUnaryCall,
 ): Promise<Response> {
   if (calls.closed) {
@@ -63,8 +66,12 @@ export function callUnary<Response>(
       calls.remove(call);
       if (error === null) {
         resolve(mustExist(response, `the response of ${attempt}`));
+      } else if (calls.closed) {
+        reject(closedError(attempt));
+      } else if (plainAddress === undefined) {
+        reject(errorFromStatus(error, attempt));
       } else {
-        reject(calls.closed ? closedError(attempt) : errorFromStatus(error, attempt));
+        explainClosedConnection(errorFromStatus(error, attempt), plainAddress).catch(reject);
       }
     });
     calls.add(call);
@@ -128,6 +135,13 @@ export class DuplexCalls<Request, Response> {
       stream.pending.push({ resolve, reject });
       stream.call.write(request);
     }).finally(() => clearTimeout(timer));
+  }
+
+  /** Ends the stream, and rejects its pending requests. */
+  cancel(error: KvorumError): void {
+    if (this.#stream !== null) {
+      this.#fail(this.#stream, error);
+    }
   }
 
   #open({ attempt, calls }: CallAttempt): OpenStream<Request, Response> {

@@ -104,6 +104,14 @@ export const THREAD_POOL_SIZE_MAX = 128;
 /** A timer later than this, in ms, indicates a blocked event loop. */
 export const TIMER_LATE_MS_MAX = 250;
 
+/**
+ * An admin connection is replaced if a call times out and it has delivered nothing for this long, in ms. That is enough for the
+ * handshakes with a distant host, and less than a call's default timeout.
+ */
+export const ADMIN_SILENCE_MS_MAX = 4_000;
+/** The handshake that only improves an error message, in ms: two intercontinental round trips. */
+export const TLS_PROBE_TIMEOUT_MS = 1_000;
+
 /** A connection idle for this long is probed, and closed if the probe times out. */
 export const KEEPALIVE_INTERVAL_MS = 10_000;
 export const KEEPALIVE_TIMEOUT_MS = 5_000;

@@ -23,6 +23,7 @@ export function connectTokens(address: string, access: ClientAccess = {}): Token
     attempt: `${what} at ${address}`,
     timeoutMs: ADMIN_TIMEOUT_MS_DEFAULT,
     calls,
+    plainAddress: access.tls === undefined ? address : undefined,
   });
   return {
     add: ({ grant, hash }) =>

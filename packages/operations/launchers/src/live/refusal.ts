@@ -9,11 +9,11 @@ export function findRefusal(thrown: unknown, node: DatacenterRecord): KvorumErro
   if (error.code === "unauthenticated" || error.code === "permission_denied") {
     return error;
   }
-  // gRPC reports a failed handshake only as text. A port mapping without a container behind it also closes the connection.
+  // gRPC reports a failed handshake only as text.
   const reason = String(error.details.reason);
   const isHandshakeFailure = speaksTls(node)
     ? reason === CONNECTION_REASONS.plainText || reason.includes("certificate")
-    : reason === CONNECTION_REASONS.closed;
+    : reason === CONNECTION_REASONS.needsTls;
   return node.access !== undefined && isHandshakeFailure
     ? new KvorumError(error.code, error.message, {
         details: error.details,

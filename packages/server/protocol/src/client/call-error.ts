@@ -33,8 +33,8 @@ export const CONNECTION_REASONS = {
   refused: "connection refused",
   plainText: "the port does not use TLS",
   untrusted: "its certificate is signed by an untrusted CA: set that CA in tls.ca or KVORUM_TLS_CA",
-  closed:
-    "it closed the connection; a node with TLS requires kvorums:// or the tls option, and a proxy must accept HTTP/2",
+  closed: "it closed the connection; a forwarded port does that while its node is down, and a proxy must accept HTTP/2",
+  needsTls: "it closed the connection; a node with TLS requires kvorums:// or the tls option",
 } as const;
 
 /** Maps OpenSSL and HTTP/2 connection errors to actionable messages. */
@@ -42,7 +42,7 @@ const CONNECTION_FAILURES: readonly (readonly [RegExp, string])[] = [
   [/ECONNREFUSED/, CONNECTION_REASONS.refused],
   [/wrong version number|packet length too long/, CONNECTION_REASONS.plainText],
   [/self-signed|unable to verify|unable to get/, CONNECTION_REASONS.untrusted],
-  [/^Failed to connect|ECONNRESET|EPIPE|Protocol error/, CONNECTION_REASONS.closed],
+  [/^Failed to connect|ECONNRESET|EPIPE|Protocol error|disconnected before secure/, CONNECTION_REASONS.closed],
 ];
 
 /** @param attempt for the message: "discover at 127.0.0.1:4100" */

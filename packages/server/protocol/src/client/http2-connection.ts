@@ -187,7 +187,7 @@ export class Http2Connection {
   }
 }
 
-function openSocket(address: string, secureContext: SecureContext | null): Socket {
+export function openSocket(address: string, secureContext: SecureContext | null): Socket {
   const colonAt = address.lastIndexOf(":");
   const host = address.slice(0, colonAt).replace(/^\[|\]$/g, "");
   const port = Number(address.slice(colonAt + 1));

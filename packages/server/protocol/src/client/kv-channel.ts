@@ -9,6 +9,7 @@ import { AUTHORIZATION_KEY, CLIENT_HISTORY_KEY, CLIENT_REGION_KEY, SESSION_PINGS
 import { OpenCalls } from "../open-calls.ts";
 import { callError, closedError, STATUS } from "./call-error.ts";
 import { type ClientAccess, secureContextOf } from "./client-access.ts";
+import { explainClosedConnection } from "./closed-connection.ts";
 import { type Call, type CallEvents, Http2Connection } from "./http2-connection.ts";
 
 const EMPTY_REQUEST = new Uint8Array(0);
@@ -69,6 +70,14 @@ export class KvChannel {
    * @throws KvorumError unreachable, deadline_exceeded, closed, or the node's error
    */
   request(method: "Discover" | "Ping", timeoutMs: number): Promise<Buffer> {
+    const response = this.#request(method, timeoutMs);
+    // A ping goes to a node that was discovered with the same settings.
+    return method === "Discover" && this.#secureContext === null
+      ? response.catch((error: unknown) => explainClosedConnection(error, this.address))
+      : response;
+  }
+
+  #request(method: "Discover" | "Ping", timeoutMs: number): Promise<Buffer> {
     const attempt = `${method.toLowerCase()} at ${this.address}`;
     return new Promise((resolve, reject) => {
       let response: Buffer | undefined;
