@@ -69,8 +69,6 @@ export const COMPLETION_KEYS_MAX = 100;
 /** Timeout of tab completion. */
 export const COMPLETION_TIMEOUT_MS = 1_000;
 
-/** A flush slower than this makes every durable write slow: doctor warns. */
-export const FSYNC_SLOW_MS = 50;
 /** Seven idle nodes take about 0.55 GB, and one under overload up to 1 GB. */
 export const MEMORY_NEEDED_BYTES = 1_500_000_000;
 

@@ -7,7 +7,7 @@ import { freemem, totalmem } from "node:os";
 import { join, resolve } from "node:path";
 import { checkTlsFiles, peerName } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
-import type { Finding } from "@kvorum/doctor";
+import { type Finding, SLOW_DISK_REMEDY } from "@kvorum/doctor";
 import {
   findDeletedNodes,
   findFreePorts,
@@ -15,14 +15,14 @@ import {
   NODE_PROGRAM,
   temporaryStartDirectory,
 } from "@kvorum/launchers";
-import { medianOf } from "@kvorum/measurements";
+import { DRIVE, FlushTimes } from "@kvorum/measurements";
 import { findCoarseTimerTickMs } from "@kvorum/runtime";
 import type { CliContext } from "../frame/cli-context.ts";
-import { FSYNC_SLOW_MS, MEMORY_NEEDED_BYTES } from "../limits.ts";
+import { MEMORY_NEEDED_BYTES } from "../limits.ts";
 
 type Check = (context: CliContext) => Promise<Finding>;
 
-const FSYNC_SAMPLES = 9;
+const FSYNC_SAMPLES = 20;
 const PORTS_NEEDED = 14;
 const MEBIBYTE_BYTES = 1_048_576;
 
@@ -81,13 +81,13 @@ async function checkLoopback(): Promise<Finding> {
 
 async function checkDisk({ directory }: CliContext): Promise<Finding> {
   try {
-    const fsyncMs = await medianFsyncMs(directory);
-    const slow = fsyncMs > FSYNC_SLOW_MS;
+    const fsyncMs = await measureFlushMs(directory);
+    const slow = fsyncMs >= DRIVE.slowFlushMsMin;
     return {
       name: "disk",
       verdict: slow ? "warning" : "good",
       detail: `writable; a flush takes ${fsyncMs.toFixed(2)} ms`,
-      remedy: slow ? "every write waits for a flush: put the data on a faster disk (kvorum up --data DIR)" : null,
+      remedy: slow ? `${SLOW_DISK_REMEDY} (kvorum up --data DIR)` : null,
     };
   } catch (error) {
     const detail = `${directory} cannot be written: ${KvorumError.from(error).message}`;
@@ -95,19 +95,19 @@ async function checkDisk({ directory }: CliContext): Promise<Finding> {
   }
 }
 
-async function medianFsyncMs(directory: string): Promise<number> {
+async function measureFlushMs(directory: string): Promise<number> {
   const trial = await mkdtemp(join(directory, ".kvorum-doctor-"));
   try {
     const file = openSync(join(trial, "flush"), "w");
     using _closing = { [Symbol.dispose]: (): void => closeSync(file) };
-    const samplesMs: number[] = [];
+    const flushes = new FlushTimes();
     for (let sample = 0; sample < FSYNC_SAMPLES; sample++) {
       writeSync(file, Buffer.alloc(4_096, sample));
       const startedAtMs = performance.now();
       fdatasyncSync(file);
-      samplesMs.push(performance.now() - startedAtMs);
+      flushes.record(performance.now() - startedAtMs);
     }
-    return medianOf(samplesMs) ?? 0;
+    return flushes.quickMs;
   } finally {
     await rm(trial, { recursive: true, force: true });
   }

@@ -7,6 +7,7 @@ import {
   mustFindCluster,
   type NodeSettings,
   readClusterStatus,
+  SuspensionWatch,
   TemporaryCluster,
 } from "@kvorum/launchers";
 import { tuneGarbageCollector } from "@kvorum/runtime";
@@ -18,6 +19,7 @@ import {
   requireScale,
   runScenario,
   type Scenario,
+  suspendedRunError,
 } from "@kvorum/scenario";
 import { explainRefusal, runOnExistingCluster } from "@kvorum/scenario/isolation";
 import type { LoadedScenario } from "@kvorum/scenario/loading";
@@ -94,7 +96,7 @@ export async function runLive(context: CliContext, run: ClockedRun, named: strin
   if (run.processes !== undefined && unshared.length > 0) {
     run.onWarning?.(`these keep a process each, because the timeline may kill or pause them: ${unshared.join(", ")}`);
   }
-  await using temporary = await TemporaryCluster.start({
+  await using temporary = await startCluster({
     topology,
     seed: run.seed ?? scenario.seed,
     wan: true,
@@ -108,6 +110,15 @@ export async function runLive(context: CliContext, run: ClockedRun, named: strin
   const report = await runWatched(run, cluster, runScenario);
   onMessage("stopping the cluster");
   return report;
+}
+
+/** A suspension uses up the timeouts of a start, and the datacenters must not be blamed for it. */
+async function startCluster(options: Parameters<typeof TemporaryCluster.start>[0]): Promise<TemporaryCluster> {
+  using watch = new SuspensionWatch();
+  return await TemporaryCluster.start(options).catch((thrown: unknown) => {
+    const cause = watch.findSuspension();
+    throw cause === null ? thrown : suspendedRunError(cause);
+  });
 }
 
 /** True also if no node answers: the run then reports why. */

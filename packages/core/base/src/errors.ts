@@ -56,7 +56,7 @@ export const ERROR_CODES = {
   deadline_exceeded: {
     retryable: true,
     exitCode: 3,
-    when: "an operation, or a command's wait for the cluster, did not complete in time; a commit was certainly not applied",
+    when: "an operation, or a command's wait for the cluster, did not complete in time; a commit was certainly not applied. A live run also ends with it if it was suspended",
     remedy: "retry with a longer deadline, or read at a weaker consistency",
   },
   outcome_unknown: {

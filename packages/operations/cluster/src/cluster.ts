@@ -27,6 +27,10 @@ export interface Cluster extends AsyncDisposable {
   readonly nodes: readonly ClusterNode[];
   /** The datacenters of each process that had several when the cluster was opened. Only a cluster of local processes has a list. */
   readonly sharedProcesses?: readonly (readonly DatacenterId[])[] | null;
+  /** Whether its datacenters are processes or containers that share this machine's CPUs and drive. */
+  readonly isOnThisMachine?: boolean;
+  /** Only a live cluster has it: virtual time does not pass while the process is suspended. */
+  readonly watchSuspension?: () => SuspensionDetector;
   /** Only a simulated cluster has these. */
   readonly sampling?: SamplingControls | undefined;
   /** The status of all datacenters; an unresponsive one is reported as down. */
@@ -77,6 +81,25 @@ export interface ClusterClock {
   suspendDuring?(work: Promise<unknown>): void;
 }
 
+/** How far a node's clocks are ahead of this process's. */
+export interface ClockOffset {
+  readonly monotonicMs: number;
+  /** 0 if it is within the error. */
+  readonly wallMs: number;
+  /** A bound in both directions; 0 if the monotonic clock is this process's. */
+  readonly errorMs: number;
+}
+
+export interface NodeClock extends ClockOffset {
+  /** Whether all nodes read this monotonic clock, so that the error cancels out between them. */
+  readonly isShared: boolean;
+}
+
+export interface SuspensionDetector extends Disposable {
+  /** How this process was suspended since the previous call; null if it was not. */
+  findSuspension(): string | null;
+}
+
 /** A node's status, without the process-specific fields. */
 export type ClusterNodeStatus = Omit<NodeStatus, "pid" | "version" | "uptimeMs" | "wanEnabled">;
 
@@ -92,6 +115,8 @@ export interface ClusterNode extends Pick<AdminConnection, NodeCall> {
   listBranches(): Promise<readonly BranchInfo[]>;
   /** Status, journal and commits over one stream. Only a live node has it: calls to a simulated node cost it nothing. */
   readonly observe?: (request: ObserveRequest, timeoutMs: number) => Promise<Observation>;
+  /** The offset by which its timestamps are converted; null until it has answered. Only a live node has one. */
+  readonly findClock?: () => NodeClock | null;
   /** Only a simulated node with a machine profile has it. */
   readonly machineLoad?: (() => MachineLoad) | undefined;
 }

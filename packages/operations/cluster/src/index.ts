@@ -1,6 +1,7 @@
 export {
   auditOf,
   type ClientOptions,
+  type ClockOffset,
   type Cluster,
   type ClusterClock,
   type ClusterKv,
@@ -12,8 +13,10 @@ export {
   type FailoverRequest,
   type FaultRun,
   type LinksInForce,
+  type NodeClock,
   type Run,
   type SlowDisks,
+  type SuspensionDetector,
 } from "./cluster.ts";
 export {
   type Admission,

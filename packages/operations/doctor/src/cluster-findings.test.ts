@@ -96,6 +96,7 @@ const RUNTIME: NonNullable<NodeStatus["runtime"]> = {
   regionLeaseMs: 10_000,
   links: { enabled: false, active: [] },
   flushDelayMs: 0,
+  quickFlushMs: 0,
   isExposedByUpgrade: false,
   tlsRejection: "",
   isAtConnectionLimit: false,

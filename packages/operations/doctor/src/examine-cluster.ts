@@ -1,13 +1,13 @@
 // Collects the doctor's data from all datacenters in parallel. Read-only; the checks are elsewhere.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
-import type { Situation } from "@kvorum/cluster";
+import type { ClockOffset, Situation } from "@kvorum/cluster";
 import {
-  type ClockOffset,
   type ClusterRecord,
   type DatacenterRecord,
   describeRecord,
+  liveClock,
   locateNodes,
-  measureClockOffset,
+  NodeClocks,
   situationOf,
   withAdmin,
 } from "@kvorum/launchers";
@@ -21,6 +21,8 @@ export interface Examination {
   readonly version: string;
   /** Of the same responses as `datacenters`. */
   readonly situation: Situation;
+  /** Containers get their clock from the engine, whose machine may be a virtual one. */
+  readonly isInContainers?: boolean;
   /** By the wall clock. */
   readonly atMs: number;
   readonly datacenters: readonly Examined[];
@@ -49,6 +51,7 @@ export async function examineCluster(
     id: record.id,
     version,
     atMs,
+    isInContainers: record.site.kind === "containers",
     datacenters,
     situation: {
       ...situationOf(record, describeRecord(record, located, answers), named),
@@ -66,7 +69,10 @@ async function examine(node: DatacenterRecord): Promise<Examined> {
   try {
     return await withAdmin(node, async (admin) => {
       found = { ...found, status: await admin.getStatus() };
-      found = { ...found, clock: await measureClockOffset(admin) };
+      found = {
+        ...found,
+        clock: await new NodeClocks(liveClock, { isOneMachine: false }).measure(node.datacenter, admin),
+      };
       return {
         ...found,
         links: await admin.measureLinks({ samples: DOCTOR_LINK_SAMPLES, timeoutMs: DOCTOR_TIMEOUT_MS }),

@@ -47,10 +47,24 @@ export const STATUS_TIMEOUT_MS = 1_000;
 export const SLOW_STATUS_TIMEOUT_MS = 5_000;
 /** Timeout of the first status call to another host: DNS lookup, and intercontinental TCP and TLS handshakes. */
 export const HOST_DIAL_TIMEOUT_MS = 5_000;
-/** Samples of a remote clock; the fastest is used, since the first includes connecting and others may hit load. */
+/** The calls that must bound a clock's offset before it is used, since the first includes connecting and others may meet load. */
 export const CLOCK_SAMPLES = 5;
-/** How long a remote clock's offset is cached, in ms: quartz drifts by about 1 ms in this time. */
+/** The rates of two quartz clocks differ by less than this share. */
+export const CLOCK_DRIFT_SHARE = 100e-6;
+/** How long a clock's offset is used without a new bound, in ms: it drifts by up to 2 ms in this time. */
 export const CLOCK_OFFSET_AGE_MS_MAX = 20_000;
+/** An offset that is still possible is corrected only by at least this much, in ms. No report shows a smaller error. */
+export const CLOCK_CORRECTION_MS_MIN = 1;
+/** Each of two wall clocks counts whole ms. */
+export const WALL_ROUNDING_MS = 2;
+export const SUSPENSION = {
+  /** The precision of a suspension's length. */
+  tickMs: 100,
+  /** Even an overloaded machine runs a thread that has slept sooner. */
+  lengthMsMin: 3_000,
+  /** Time synchronization in a virtual machine may step the wall clock by several seconds. */
+  wallStepMsMin: 30_000,
+} as const;
 /** One /healthz request on loopback. */
 export const HEALTH_TIMEOUT_MS = 1_000;
 /** Attempts to pause a container: runc can time out on a busy machine. */

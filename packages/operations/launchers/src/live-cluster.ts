@@ -59,6 +59,7 @@ import {
 } from "./live/cluster-record.ts";
 import { readStatusOver } from "./live/cluster-status.ts";
 import { liveClock } from "./live/live-clock.ts";
+import { SuspensionWatch } from "./live/suspension-watch.ts";
 import { findSharedProcesses, requireOwnProcesses } from "./processes/shared-processes.ts";
 
 /** Closing it closes its connections; the cluster keeps running. */
@@ -68,6 +69,7 @@ export class LiveCluster implements Cluster {
   readonly clock: ClusterClock = liveClock;
   readonly nodes: readonly ClusterNode[];
   readonly sharedProcesses: readonly (readonly DatacenterId[])[] | null;
+  readonly watchSuspension = (): SuspensionWatch => new SuspensionWatch();
   readonly #initial: ClusterRecord;
   readonly #connections: ClusterConnections;
   /** Resolves when all settings requested so far have been sent. Never rejects. */
@@ -89,6 +91,10 @@ export class LiveCluster implements Cluster {
   /** Membership may have changed since it was opened. */
   get record(): ClusterRecord {
     return this.#initial.site.reread(this.#initial);
+  }
+
+  get isOnThisMachine(): boolean {
+    return !this.#isOnHosts;
   }
 
   status(): Promise<ClusterStatus> {
@@ -202,6 +208,7 @@ export class LiveCluster implements Cluster {
       startAudit: (plan) => admin.startAudit(plan),
       takeAudit: () => admin.takeAudit(),
       measureLinks: (options) => admin.measureLinks(options),
+      findClock: () => this.#connections.nodeClocks.findClock(datacenter),
       listBranches: () => admin.listBranches(),
     };
   }
@@ -245,11 +252,13 @@ export class LiveCluster implements Cluster {
         const meant = await this.#only(datacenters, (state) => stopFirst || this.#isOnHosts || state === "gone");
         requireOwnProcesses(this.record, meant, "restart");
         await this.#each(meant, (site, record, node) => site.restart(record, node, signal));
+        this.#reconnect(meant);
         await this.#catchUp(meant);
       },
       wipe: async (datacenters) => {
         requireOwnProcesses(this.record, datacenters, "wipe");
         await this.#each(datacenters, (site, record, node) => site.wipe(record, node, signal));
+        this.#reconnect(datacenters);
         await this.#catchUp(datacenters);
       },
       transferLeadership: async (to) => {
@@ -290,6 +299,13 @@ export class LiveCluster implements Cluster {
     const failed = outcomes.find((outcome) => outcome.status === "rejected");
     if (failed !== undefined) {
       throw failed.reason;
+    }
+  }
+
+  /** A port forwarder may have left the connection to the previous process open. */
+  #reconnect(restarted: readonly DatacenterId[]): void {
+    for (const { datacenter } of this.nodes.filter((node) => restarted.includes(node.datacenter))) {
+      this.#connections.of(datacenter).reconnect();
     }
   }
 

@@ -38,7 +38,7 @@ const CHANGES_NAMED_MAX = 2;
 /** The worst first. Unless `isComplete`, only the first few episodes are included. */
 export function answerOf(report: Report, { isComplete }: { readonly isComplete: boolean }): readonly Paragraph[] {
   // The measurement behind the cause follows the medians.
-  const caveat = report.busy && `These times and stale reads are unreliable: ${report.busy.replace(/ \(.*/, "")}.`;
+  const caveat = report.busy && `These times and stale reads are unreliable: ${report.busy.replace(/ \(.*?\)/g, "")}.`;
   return paragraphsOf(report, isComplete).map((it, i) => (i === 0 && caveat ? { ...it, caveat } : it));
 }
 

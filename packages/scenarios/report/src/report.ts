@@ -232,10 +232,14 @@ export const reportSchema = z
     startedAt: z.iso.datetime(),
     /** Whether the run was stopped early; its metrics cover the completed part. */
     aborted: z.boolean(),
-    /** Set if the machine was busy: why this run's latencies are unreliable. */
+    /** Set if the machine was busy or its disk slow: why this run's latencies are unreliable. */
     busy: z.string().optional(),
     /** Absent on virtual time. */
     scheduling: schedulingSchema.optional(),
+    /** The datacenters' flushes without injected delays, if they shared this machine's disk and it was slow. */
+    slowFlushMs: distributionSchema.optional(),
+    /** Bounds on the error of a time between two clocks. Absent if the datacenters read the runner's clock. */
+    clockError: z.strictObject({ toRunnerMs: ms, betweenNodesMs: ms }).readonly().optional(),
     /** The datacenters of each process that had several (--processes). Absent if none had. */
     sharedProcesses: z.array(z.array(z.string()).readonly()).readonly().optional(),
     /** Set in a sampled run: the scenario's duration over the simulated time, rounded up. */

@@ -39,6 +39,7 @@ export { measureLinks } from "./run/measure-links.ts";
 export type { LiveRegion, Progress, RunStep } from "./run/progress.ts";
 export { requireScale } from "./run/require-scale.ts";
 export { type RunOptions, runScenario } from "./run/run-scenario.ts";
+export { suspendedRunError } from "./run/suspension-guard.ts";
 export type { ScenarioInput } from "./schema/scenario-fields.ts";
 export { findRegionProblems, withClientsOf } from "./schema/scenario-regions.ts";
 export { type Scenario, scenarioJsonSchema } from "./schema/scenario-schema.ts";

@@ -185,6 +185,23 @@ export const SCHEDULING_ESTIMATE_MARGIN = 1.5;
  */
 export const BUSY_WAKE_DELAY_MS = 3;
 
+/**
+ * The most flushes that a metric waits for. Each replica on its path may first have to finish the flush in flight: the voters do so at
+ * the same time, and a region's relay and its sibling one after the other. Other durations, such as an election, count as the latter.
+ */
+export const FLUSH_WAITS: Readonly<Record<string, number>> & { readonly other: number } = {
+  eventualReadMs: 0,
+  strongReadMs: 2,
+  writeMs: 2,
+  shipLagMs: 2,
+  other: 4,
+};
+
+/** A node's clock that moves by this much against the runner's between two journal pages was suspended, in ms. Drift is far less. */
+export const CLOCK_JUMP_MS_MIN = 1_000;
+/** A report names the error of a clock's offset if it exceeds both. `report compare` ignores smaller differences too. */
+export const NOTABLE_CLOCK_ERROR = { msMin: 1, shareMin: 0.02 } as const;
+
 /** How long a replica that lacks the last commit may make no progress before the run is marked, in ms. */
 export const QUIESCE_TIMEOUT_MS = 15_000;
 /** How long a run waits for other clients to pause, so that it can compare the replicas' states, in ms: several round trips. */

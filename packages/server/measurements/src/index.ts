@@ -2,8 +2,9 @@ export { commonKeyParts, keyPartText, shortKeyText } from "./audit-key-text.ts";
 export { type Distribution, DurationHistogram } from "./duration-histogram.ts";
 export { EntryTraces } from "./entry-traces.ts";
 export { type FlowKind, flowKindOf } from "./flow-kind.ts";
+export { FlushTimes } from "./flush-times.ts";
 export { journalKeyOf, readFingerprintOf } from "./journal.ts";
-export { SCHEDULING_SAMPLE_INTERVAL_MS } from "./limits.ts";
+export { DRIVE, SCHEDULING_SAMPLE_INTERVAL_MS } from "./limits.ts";
 export { Measurements, type Totals } from "./measurements.ts";
 export {
   type AuditedReads,

@@ -42,3 +42,15 @@ export const JOURNAL_PAGE_BYTES = 256 * 1024;
 
 /** Between two samples of a process's scheduling delay, in ms: a 20 s run then has enough for a p99. */
 export const SCHEDULING_SAMPLE_INTERVAL_MS = 50;
+
+/** When runs and `doctor` call this machine's drive slow. */
+export const DRIVE = {
+  /** This quantile of the flushes counts. The others may have waited for a CPU, which is not the drive's fault. */
+  quickShare: 0.1,
+  /** Fewer may all have waited. */
+  flushesMin: 5,
+  /** At this duration, the demo's seven datacenters keep one drive busy for half of the time. */
+  slowFlushMsMin: 3,
+} as const;
+/** A slow drive completes fewer flushes between two observations of a run. */
+export const FLUSH_TIMES_KEPT = 100;

@@ -28,6 +28,8 @@ export interface LmdbStoresOptions {
   readonly sharesProcess?: boolean;
   /** Makes the log's flushes slow on request. Closing the stores removes its delay. */
   readonly flushDelay?: FlushDelay;
+  /** Receives the duration of each flush of the log, without that delay. */
+  readonly flushTimes?: { record(durationMs: number): void };
   readonly lock?: LockOptions;
 }
 
@@ -62,12 +64,17 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
     if (options.isAlone === true && IS_DENO_TEST) {
       chosenFlush = flushOnLoop;
     }
-    const { flushDelay = new FlushDelay() } = options;
+    const { flushDelay = new FlushDelay(), flushTimes } = options;
     let onFlushed = (): void => undefined;
     const onLogFlushed = (listener: () => void): void => {
       onFlushed = listener;
     };
-    const flush: Flush = (descriptor) => flushDelay.before(() => chosenFlush(descriptor)).then(onFlushed);
+    const timedFlush: Flush = (descriptor) => {
+      const beganAtMs = performance.now();
+      return chosenFlush(descriptor).then(() => flushTimes?.record(performance.now() - beganAtMs));
+    };
+    const flush: Flush = (descriptor) =>
+      flushDelay.before(() => (flushTimes ? timedFlush : chosenFlush)(descriptor)).then(onFlushed);
     const onClosing = (): void => {
       flushDelay.remove();
       chosenFlush = flushOnLoop;

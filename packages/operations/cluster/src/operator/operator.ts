@@ -26,8 +26,9 @@ export interface FailoverOperator extends Operator {
   readonly reachesAllRunning: boolean;
   /** The peers that answer a datacenter's ping now. @throws KvorumError — the node's error */
   reachedFrom(datacenter: DatacenterId): Promise<readonly DatacenterId[]>;
-  /** By the clock of the log's entries. */
   wallNowMs(): number;
+  /** How far the clock of the log's entries is ahead of that one, by the statuses so far. Default: 0. */
+  readonly wallOffsetMs?: number;
   /** At one datacenter, without retries. Never rejects: errors become failed outcomes. */
   submit(datacenter: DatacenterId, operation: Operation): Promise<Outcome>;
   /** @throws KvorumError — the node's error */

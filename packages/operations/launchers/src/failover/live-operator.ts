@@ -29,6 +29,12 @@ export class LiveOperator extends ClusterConnections implements FailoverOperator
     return this.clock.wallMs();
   }
 
+  /** The median, like the leader's time. */
+  get wallOffsetMs(): number {
+    const offsetsMs = this.members.flatMap(({ datacenter }) => this.nodeClocks.findClock(datacenter)?.wallMs ?? []);
+    return Math.round(offsetsMs.sort((a, b) => a - b)[Math.floor(offsetsMs.length / 2)] ?? 0);
+  }
+
   async submit(datacenter: DatacenterId, operation: Operation): Promise<Outcome> {
     using submitter = submitAt(mustFindDatacenter(this.#record, datacenter));
     return await submitter.submit(operation);

@@ -7,7 +7,8 @@ import type { ControlRequest } from "@kvorum/replica";
 import { HOST_DIAL_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "../limits.ts";
 import { type ClusterRecord, grpcAddressOf } from "./cluster-record.ts";
 import { convertTimestamps } from "./convert-timestamps.ts";
-import { HAS_MACHINE_CLOCK, liveClock } from "./live-clock.ts";
+import { liveClock } from "./live-clock.ts";
+import { NodeClocks } from "./node-clocks.ts";
 import { findRefusal } from "./refusal.ts";
 
 /** `answer` is null where none came. */
@@ -21,6 +22,7 @@ export interface Answered<Answer> {
 
 export class ClusterConnections implements Operator, Disposable {
   readonly clock: ClusterClock = liveClock;
+  readonly nodeClocks: NodeClocks;
   readonly #record: ClusterRecord;
   readonly #connections: ReadonlyMap<DatacenterId, AdminConnection>;
   /** Other hosts that were not asked for their status yet. */
@@ -28,11 +30,12 @@ export class ClusterConnections implements Operator, Disposable {
 
   constructor(record: ClusterRecord) {
     this.#record = record;
+    this.nodeClocks = new NodeClocks(liveClock, { isOneMachine: record.site.kind !== "hosts" });
     this.#undialed = new Set(record.site.kind === "hosts" ? record.datacenters.map((node) => node.datacenter) : []);
     this.#connections = new Map(
       record.datacenters.map((node) => {
         const admin = connectAdmin(grpcAddressOf(node), record.access);
-        return [node.datacenter, record.site.kind === "hosts" || !HAS_MACHINE_CLOCK ? convertTimestamps(admin) : admin];
+        return [node.datacenter, convertTimestamps(admin, node.datacenter, this.nodeClocks)];
       }),
     );
   }

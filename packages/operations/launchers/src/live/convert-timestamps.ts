@@ -1,30 +1,37 @@
-// A connection to a remote node that converts the timestamps of events, traces and audits to this machine's clocks, so
+// A connection to a node that converts the timestamps of events, traces and audits to this machine's clocks, so
 // that they can be compared with each other and with clients' observations.
-import { createInstantMs, createWallMs } from "@kvorum/base";
+import { createInstantMs, createWallMs, type DatacenterId } from "@kvorum/base";
+import type { ClockOffset, NodeClock } from "@kvorum/cluster";
 import type { AdminConnection, JournalPage, NodeAudit, NodeMeasurements, NodeTraces } from "@kvorum/protocol";
-import { CLOCK_OFFSET_AGE_MS_MAX } from "../limits.ts";
-import { type ClockOffset, measureClockOffset } from "./clock-offset.ts";
-import { liveClock } from "./live-clock.ts";
+import type { NodeClocks } from "./node-clocks.ts";
 
-export function convertTimestamps(admin: AdminConnection): AdminConnection {
-  let known: { readonly offset: ClockOffset; readonly atMs: number } | null = null;
+export function convertTimestamps(
+  admin: AdminConnection,
+  datacenter: DatacenterId,
+  clocks: NodeClocks,
+): AdminConnection {
   // Await the response first: the call may close a metrics window, which must not be delayed.
-  const shifted = async <T>(asked: Promise<T>, shift: (answer: T, offset: ClockOffset) => T): Promise<T> => {
-    const answer = await asked;
-    if (known === null || liveClock.nowMs() - known.atMs > CLOCK_OFFSET_AGE_MS_MAX) {
-      known = { offset: await measureClockOffset(admin), atMs: liveClock.nowMs() };
-    }
-    return shift(answer, known.offset);
-  };
+  const shifted = async <T>(asked: Promise<T>, shift: (answer: T, clock: NodeClock) => T): Promise<T> =>
+    shift(await asked, await clocks.measure(datacenter, admin));
   return {
     ...admin,
+    getStatus: (timeoutMs) =>
+      clocks.track(
+        datacenter,
+        () => admin.getStatus(timeoutMs),
+        (it) => it.runtime,
+      ),
     takeFigures: (options) => shifted(admin.takeFigures(options), shiftMeasurements),
     readJournal: (cursor, timeoutMs) => shifted(admin.readJournal(cursor, timeoutMs), shiftJournal),
     observe: (request, timeoutMs) =>
-      shifted(admin.observe(request, timeoutMs), (it, offset) => ({
-        ...it,
-        journal: shiftJournal(it.journal, offset),
-      })),
+      shifted(
+        clocks.track(
+          datacenter,
+          () => admin.observe(request, timeoutMs),
+          (it) => it.status.runtime,
+        ),
+        (it, clock) => ({ ...it, journal: shiftJournal(it.journal, clock) }),
+      ),
     traceEntries: (indexes) => shifted(admin.traceEntries(indexes), shiftTraces),
     takeAudit: () => shifted(admin.takeAudit(), shiftAudit),
   };
@@ -65,11 +72,11 @@ function shiftTraces(answer: NodeTraces, { monotonicMs }: ClockOffset): NodeTrac
 type Missed = NodeAudit["openReads"][number]["missed"][number];
 
 /** Assumes the latest acknowledgement and earliest read that the error allows, to avoid false violations. */
-function shiftAudit(audit: NodeAudit, { monotonicMs, wallMs, errorMs }: ClockOffset): NodeAudit {
+function shiftAudit(audit: NodeAudit, { monotonicMs, wallMs, errorMs, isShared }: NodeClock): NodeAudit {
   if (audit.plan === null) {
     return audit;
   }
-  const uncertaintyMs = monotonicMs === 0 ? 0 : errorMs;
+  const uncertaintyMs = isShared || monotonicMs === 0 ? 0 : errorMs;
   const shiftMissed = (missed: Missed): Missed => ({
     ...missed,
     committedAtMs: createWallMs(missed.committedAtMs - wallMs),

@@ -1,9 +1,8 @@
-// Wall time for a run: the monotonic clock of this machine, which its nodes' processes and containers measure lag with too.
+// Wall time for a run: the monotonic clock of this machine, to which the nodes' timestamps are converted.
 import type { ClusterClock } from "@kvorum/cluster";
 import { measureHrtimeOriginMs, NODE_PARENT } from "./node-parent.ts";
 
 /** Deno's process.hrtime() counts from the start of the process, and only a parent on Node can tell the difference. */
-export const HAS_MACHINE_CLOCK: boolean = globalThis.process?.versions.deno === undefined || NODE_PARENT !== null;
 const OFFSET_MS = NODE_PARENT === null ? 0 : measureHrtimeOriginMs() - NODE_PARENT.monotonicOriginMs;
 
 export const liveClock: ClusterClock = { nowMs: monotonicNowMs, wallMs: Date.now, sleepUntil };

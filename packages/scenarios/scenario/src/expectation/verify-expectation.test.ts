@@ -305,3 +305,25 @@ test.for([
   expect(outcomeOf(verifyExpectation(expectation, metrics))).toBe("passed");
   expect(outcomeOf(verifyExpectation(expectation, { ...metrics, busy: BUSY }))).toBe(outcome);
 });
+
+test.for([
+  ["inconclusive", { metric: "replicationLagMs", below: 111 }],
+  ["inconclusive", { metric: "strongReadMs", below: 221 }],
+  // The link alone takes 110 ms.
+  ["failed", { metric: "replicationLagMs", below: 109 }],
+  ["failed", { metric: "replicationLagMs", above: 113 }],
+  // More than two flushes.
+  ["failed", { metric: "strongReadMs", percentile: "p99", below: 220.5 }],
+  ["failed", { metric: "eventualReadMs", below: 3 }],
+] as const)("verifyExpectation: on a slow drive, a miss is %s for %j", ([verdict, bound]) => {
+  const slowFlushMs = { count: 100, min: 3, p50: 3, p90: 3, p95: 3, p99: 3, p999: 3, max: 3 };
+  const check = verifyExpectation(expectationSchema.parse({ ...ASIA, ...bound }), {
+    ...MEASURED,
+    report: { ...SAMPLE_REPORT, failovers: [] },
+    slowFlushMs,
+  });
+  expect([outcomeOf(check), /slow disk.*--on sim/.test(check.notJudged ?? "")]).toEqual([
+    verdict,
+    verdict !== "failed",
+  ]);
+});

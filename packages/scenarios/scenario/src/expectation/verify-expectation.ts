@@ -1,6 +1,7 @@
 // Checks an expectation against the results. A failure's message says by how much the bound was missed.
 
 import { formatBytes, formatCount, formatDuration, formatMs } from "@kvorum/base";
+import type { Distribution } from "@kvorum/measurements";
 import {
   addedMsOf,
   type Check,
@@ -8,12 +9,13 @@ import {
   leaveUnchecked,
   type Measured,
   PERCENTILES,
+  type Percentile,
   percentText,
   type Result,
   type Scheduling,
   timeAboveSubject,
 } from "@kvorum/report";
-import { SCHEDULING_ESTIMATE_MARGIN } from "../limits.ts";
+import { FLUSH_WAITS, SCHEDULING_ESTIMATE_MARGIN } from "../limits.ts";
 import { type Expectation, isDuration } from "./expectation-schema.ts";
 import { findExpected } from "./find-expected.ts";
 import { timeAboveRowOf } from "./time-above-queries.ts";
@@ -27,6 +29,10 @@ export interface CheckedMetrics {
   readonly busy: string | null;
   /** Of the expectation's phase and region, if it names them. Null on virtual time. */
   readonly scheduling: Scheduling | null;
+  /** The flushes of this machine's drive, if it is slow and no fault slowed a disk. */
+  readonly slowFlushMs?: Distribution | null;
+  /** How far the expectation's metric can be off, because it is measured with two clocks. */
+  readonly clockErrorMs?: number;
   /** What a metric may have been with the operations that a play omitted during stalls; undefined if it omitted none. */
   readonly findUnstalled?: (measured: number) => number | undefined;
 }
@@ -39,7 +45,7 @@ export function formatExpectation(expectation: Expectation): string {
 
 /**
  * One check per expectation. It fails if the metric was not measured, or if missing data or sampling could put it out of bounds. It is
- * inconclusive if scheduling delay explains the miss, or if it may pass only because of that delay or because a stall hid samples.
+ * inconclusive if this machine explains the miss, or if it may pass only because of scheduling delay, a clock's error or a stall.
  */
 export function verifyExpectation(expectation: Expectation, metrics: CheckedMetrics): Check {
   const check = verifyMeasured(expectation, metrics);
@@ -92,19 +98,14 @@ function verifyMeasured(expectation: Expectation, metrics: CheckedMetrics): Chec
   );
   if (missed === undefined) {
     const check = { name, ok: true, detail: foundText };
-    if (isUndecided) {
-      return leaveUnchecked(check, DOUBTFUL_OUTAGE_REASON);
-    }
-    const { busy } = metrics;
-    return busy !== null && mayPassByDelay(expectation, { found, bounds }, metrics)
-      ? leaveUnchecked(check, busy)
-      : check;
+    const doubt = isUndecided ? doubtfulOutageReason(metrics) : findDoubt(expectation, { found, bounds }, metrics);
+    return doubt === null ? check : leaveUnchecked(check, doubt);
   }
   const offBy = unit.format(Math.abs(found - missed.limit(found)));
   const check = { name, ok: false, detail: `${foundText}, which misses ${missed.text} by ${offBy}` };
   const reason = isUndecided
-    ? DOUBTFUL_OUTAGE_REASON
-    : findMachineCause(expectation, found - missed.limit(found), metrics);
+    ? doubtfulOutageReason(metrics)
+    : findMachineCause(expectation, { found, limit: missed.limit(found) }, metrics);
   return reason === null ? check : leaveUnchecked(check, reason);
 }
 
@@ -135,6 +136,19 @@ function findCaveat({
     : undefined;
 }
 
+/** Why a result may meet its bounds only by an error of the measurement; null if it cannot. */
+function findDoubt(
+  expectation: Expectation,
+  { found, bounds }: { readonly found: number; readonly bounds: readonly Bound[] },
+  metrics: CheckedMetrics,
+): string | null {
+  const errorMs = metrics.clockErrorMs ?? 0;
+  if (bounds.some(({ holds }) => errorMs > 0 && !(holds(Math.max(0, found - errorMs)) && holds(found + errorMs)))) {
+    return `it is measured with two clocks, whose offset is known only to within ${formatMs(errorMs)}`;
+  }
+  return metrics.busy !== null && mayPassByDelay(expectation, { found, bounds }, metrics) ? metrics.busy : null;
+}
+
 /** On a busy machine a client gets its acknowledgement late, when the write has already travelled. That shortens what is measured from it. */
 function mayPassByDelay(
   expectation: Expectation,
@@ -156,37 +170,74 @@ function mayPassByDelay(
   return bounds.some(({ holds }) => !holds(found + hiddenMs));
 }
 
-/** How the machine explains a miss; null if it does not. @param excess above the bound; negative: below it */
+/** How the machine explains a miss; null if it does not. */
 function findMachineCause(
   expectation: Expectation,
-  excess: number,
-  { busy, scheduling }: CheckedMetrics,
+  { found, limit }: Readonly<Record<"found" | "limit", number>>,
+  metrics: CheckedMetrics,
 ): string | null {
+  const { busy, scheduling, slowFlushMs } = metrics;
   const { metric } = expectation;
+  const excess = found - limit;
   if (!isDuration(expectation)) {
+    const isWorse = metric === "visibleShare" ? excess < 0 : excess > 0;
     // A delay cannot be converted into a count. An exact count is a guarantee, which must hold at any speed.
-    return COUNTS_OF_DELAYS.includes(metric) && expectation.equals === undefined ? busy : null;
+    const reason = slowFlushMs && isWorse && limit > 0 ? DISK_REASON : busy;
+    return COUNTS_OF_DELAYS.includes(metric) && expectation.equals === undefined ? reason : null;
   }
   const named = "percentile" in expectation ? expectation.percentile : metric.split(".").at(-1);
   // A duration without a percentile is the worst case of the run.
-  const addedMs =
-    scheduling === null ? 0 : addedMsOf(scheduling, metric, PERCENTILES.find((it) => it === named) ?? "max");
-  return Math.abs(excess) < SCHEDULING_ESTIMATE_MARGIN * addedMs &&
-    (excess >= 0 || FROM_ACKNOWLEDGEMENT.includes(metric))
-    ? DELAY_REASON
-    : null;
+  const percentile = PERCENTILES.find((it) => it === named) ?? "max";
+  const delayMs = scheduling === null ? 0 : SCHEDULING_ESTIMATE_MARGIN * addedMsOf(scheduling, metric, percentile);
+  if (Math.abs(excess) < delayMs && (excess >= 0 || FROM_ACKNOWLEDGEMENT.includes(metric))) {
+    return DELAY_REASON;
+  }
+  const isWithinReach = excess >= 0 && excess < delayMs + diskDelayMs(metric, percentile, metrics);
+  return isWithinReach && limit > networkMsOf(expectation, metrics) ? DISK_REASON : null;
 }
 
-const DELAY_REASON = "scheduling delay on this machine explains the miss (--on sim has none)";
+/** The most that a slow drive adds. Flushes beyond the p99 do not count, because one may span a pause of its node. */
+function diskDelayMs(metric: string, percentile: Percentile, { slowFlushMs }: CheckedMetrics): number {
+  const flushMs = slowFlushMs ? Math.min(slowFlushMs[percentile] ?? 0, slowFlushMs.p99) : 0;
+  return (FLUSH_WAITS[metric] ?? FLUSH_WAITS.other) * flushMs;
+}
 
-const DOUBTFUL_OUTAGE_REASON = "scheduling delay on this machine may have caused a short outage (--on sim has none)";
+/** What the links alone take, which no faster disk would shorten; 0 if that is unknown. */
+function networkMsOf(expectation: Expectation, { report, rttMs }: CheckedMetrics): number {
+  const region = "region" in expectation ? expectation.region : undefined;
+  const roundTrips = ROUND_TRIPS_MIN[expectation.metric];
+  return region === undefined || roundTrips === undefined || report.failovers.length > 0
+    ? 0
+    : roundTrips * rttMs(region, report.topology.primaryRegion);
+}
+
+/** To the primary region. */
+const ROUND_TRIPS_MIN: Readonly<Record<string, number>> = {
+  shipLagMs: 0.5,
+  durableLagMs: 0.5,
+  replicationLagMs: 0.5,
+  strongReadMs: 1,
+  writeMs: 1,
+  transactionMs: 2,
+};
+
+const DELAY_REASON = "scheduling delay on this machine explains the miss (--on sim has none)";
+const DISK_REASON = "this machine's slow disk can explain the miss (--on sim does not use it)";
+
+function doubtfulOutageReason({ slowFlushMs }: CheckedMetrics): string {
+  return slowFlushMs
+    ? "this machine's slow disk may have caused a short outage (--on sim does not use it)"
+    : "scheduling delay on this machine may have caused a short outage (--on sim has none)";
+}
 
 /** A probe's write that only waits for a CPU can time out too. Such an outage has no election, and is about as short as the delay. */
-function countDoubtfulOutages(expectation: Expectation, { report, scheduling }: CheckedMetrics): number {
+function countDoubtfulOutages(expectation: Expectation, metrics: CheckedMetrics): number {
+  const { report, scheduling } = metrics;
   if (expectation.metric !== "outages.count" || scheduling === null) {
     return 0;
   }
-  const explainedMs = SCHEDULING_ESTIMATE_MARGIN * addedMsOf(scheduling, "writeMs", "max");
+  const explainedMs =
+    SCHEDULING_ESTIMATE_MARGIN * addedMsOf(scheduling, "writeMs", "max") + diskDelayMs("writeMs", "max", metrics);
   return report.outages
     .filter(({ fault }) => expectation.fault === undefined || fault === expectation.fault)
     .filter(({ electMs, rtoMs }) => electMs === null && rtoMs !== null && rtoMs < explainedMs).length;

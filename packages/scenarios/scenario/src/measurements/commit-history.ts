@@ -38,6 +38,8 @@ export interface Backlog {
 export interface HistorySources {
   readonly journals: Pick<JournalReader, "entries" | "base">;
   readonly acknowledgements: readonly Acknowledgement[];
+  /** How far the times of the acknowledgements can be from those of the journals. Default: 0. */
+  readonly clockErrorMs?: number;
   readonly primaryRegion: Region;
   /** The most advanced node at the end. */
   readonly end: Pick<ClusterNodeStatus, "lineage" | "appliedIndex">;
@@ -146,13 +148,16 @@ export class CommitHistory {
 }
 
 /** @param commits of one epoch; not empty */
-function boundTimes(commits: readonly Commit[], { acknowledgements, fromMs, toMs }: HistorySources): void {
+function boundTimes(
+  commits: readonly Commit[],
+  { acknowledgements, clockErrorMs = 0, fromMs, toMs }: HistorySources,
+): void {
   const { epoch, index: firstIndex } = commits[0] as Commit;
   for (const { versionstamp, sentAtMs, ackedAtMs } of acknowledgements) {
     const commit = epochOf(versionstamp) === epoch ? commits[indexOf(versionstamp) - firstIndex] : undefined;
     if (commit !== undefined) {
-      commit.earliestMs = Math.max(commit.earliestMs, sentAtMs);
-      commit.latestMs = Math.min(commit.latestMs, ackedAtMs);
+      commit.earliestMs = Math.max(commit.earliestMs, sentAtMs - clockErrorMs);
+      commit.latestMs = Math.min(commit.latestMs, ackedAtMs + clockErrorMs);
     }
   }
   let latestMs = toMs;

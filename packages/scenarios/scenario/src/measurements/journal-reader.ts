@@ -107,6 +107,10 @@ export class JournalReader {
       page = await source.node.readJournal(source.cursor, JOURNAL_TIMEOUT_MS);
       source.cursor = page.next;
       source.record.add(page);
+      const clock = source.node.findClock?.();
+      if (clock) {
+        source.record.noteClock(clock, page);
+      }
       this.quorums.push(page.quorums);
       this.#links.add(source.node.datacenter, page);
       for (const entry of page.entries) {

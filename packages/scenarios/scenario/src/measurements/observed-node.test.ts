@@ -16,13 +16,13 @@ function setUp() {
     status: vi.fn().mockResolvedValue("called"),
     readJournal: vi.fn().mockResolvedValue("called"),
   };
-  const [over, onSchedulingDelays] = [new AbortController(), vi.fn()];
-  const options = { commitsFromIndex: () => 7, onSchedulingDelays, signal: over.signal };
-  return { calls, over, onSchedulingDelays, node: observedNode(calls as unknown as ClusterNode, options) };
+  const [over, onDelays] = [new AbortController(), vi.fn()];
+  const options = { commitsFromIndex: () => 7, onDelays, signal: over.signal };
+  return { calls, over, onDelays, node: observedNode(calls as unknown as ClusterNode, options) };
 }
 
 test("observedNode: one request serves the journal, every status and the commits", async () => {
-  const { node, calls, over, onSchedulingDelays } = setUp();
+  const { node, calls, over, onDelays } = setUp();
   const { status } = OBSERVATION;
   expect(await Promise.all([node.status(), node.status(), node.readJournal(null)])).toEqual([
     status,
@@ -31,7 +31,7 @@ test("observedNode: one request serves the journal, every status and the commits
   ]);
   expect(await Array.fromAsync(node.readCommits({ fromIndex: 7 }))).toEqual([{ commits: [], appliedIndex: 9 }]);
   expect(calls.observe).toHaveBeenCalledOnce();
-  expect(onSchedulingDelays).toHaveBeenCalledWith([2]);
+  expect(onDelays).toHaveBeenCalledWith(expect.objectContaining({ schedulingDelaysMs: [2] }));
   const last = node.status();
   over.abort();
   expect(await last).toBe("called");

@@ -1,5 +1,5 @@
 // Keeps a run's periodic reads from disturbing a live node. The journal reader's request is the only one that is sent: its response
-// also has the status, the leader's new commits and the scheduling delays, and the other readers wait for it.
+// also has the status, the leader's new commits and the machine's delays, and the other readers wait for it.
 import { KvorumError } from "@kvorum/base";
 import type { ClusterNode } from "@kvorum/cluster";
 import type { Observation } from "@kvorum/protocol";
@@ -8,7 +8,7 @@ import { JOURNAL_TIMEOUT_MS } from "../limits.ts";
 export interface ObservedNodeOptions {
   /** Where the next call of `readCommits` will start. */
   readonly commitsFromIndex: () => number;
-  readonly onSchedulingDelays: (delaysMs: readonly number[]) => void;
+  readonly onDelays: (delays: Pick<Observation, "schedulingDelaysMs" | "flushDurationsMs">) => void;
   /** Aborted when the journal is no longer read periodically. `status` then asks the node. */
   readonly signal: AbortSignal;
 }
@@ -39,7 +39,7 @@ export function observedNode(node: ClusterNode, options: ObservedNodeOptions): C
         answerWaiting(async () => (await response).status);
         try {
           latest = { ...(await response), fromIndex };
-          options.onSchedulingDelays(latest.schedulingDelaysMs);
+          options.onDelays(latest);
           return latest.journal;
         } catch (error) {
           if (KvorumError.from(error).code !== "internal") {

@@ -1,5 +1,6 @@
 // What one datacenter's journal has told: how far the replica was at any time, and when it served reads.
 import { countBefore, type DatacenterId, type Region } from "@kvorum/base";
+import type { NodeClock } from "@kvorum/cluster";
 import type { JournalPage, JournalStep } from "@kvorum/protocol";
 
 export interface Position {
@@ -34,6 +35,13 @@ export class ReplicaRecord {
     furthest: [],
     snapshot: [],
   };
+  /** How far its times can be from the runner's clock, at most. */
+  clockErrorMs = 0;
+  /** Whether all its times were converted like those of the other datacenters. */
+  isClockShared = true;
+  /** The largest change of its clock's offset between two pages that the error does not explain. */
+  clockJumpMs = 0;
+  #clock: NodeClock | null = null;
   readonly #gaps: Gap[] = [];
   #asOfMs = Number.NEGATIVE_INFINITY;
   /** The times of the reads, by fingerprint. */
@@ -46,7 +54,7 @@ export class ReplicaRecord {
 
   /** Whether the journal is known up to this time. */
   reaches(atMs: number): boolean {
-    return this.#asOfMs >= atMs;
+    return this.#asOfMs + this.clockErrorMs >= atMs;
   }
 
   /** The gaps in the journal up to `atMs`. The time since the journal's last page counts as one. */
@@ -79,6 +87,17 @@ export class ReplicaRecord {
     }
   }
 
+  /** @param clock by which a page was converted */
+  noteClock(clock: NodeClock, { isContinuous }: JournalPage): void {
+    // A host that has rebooted starts both a new journal and a new clock.
+    const before = isContinuous ? (this.#clock ?? clock) : clock;
+    const jumpMs = Math.abs(clock.monotonicMs - before.monotonicMs) - clock.errorMs - before.errorMs;
+    this.clockJumpMs = Math.max(this.clockJumpMs, jumpMs);
+    this.clockErrorMs = Math.max(this.clockErrorMs, clock.errorMs);
+    this.isClockShared &&= clock.isShared;
+    this.#clock = clock;
+  }
+
   /** Where it was just before this time. */
   positionBefore(kind: StepList, atMs: number): Position {
     const steps = this.steps[kind];
@@ -96,9 +115,9 @@ export class ReplicaRecord {
     const { atMs = [], isTaken = [] } = this.#reads.get(fingerprint) ?? {};
     const i = isTaken.indexOf(
       false,
-      countBefore(atMs, (servedAtMs) => servedAtMs < fromMs),
+      countBefore(atMs, (servedAtMs) => servedAtMs < fromMs - this.clockErrorMs),
     );
-    if (!((atMs[i] ?? Number.NaN) <= toMs)) {
+    if (!((atMs[i] ?? Number.NaN) <= toMs + this.clockErrorMs)) {
       return undefined;
     }
     isTaken[i] = true;
@@ -108,8 +127,8 @@ export class ReplicaRecord {
   /** When it served such reads during this time whose responses no client used. Call once all reads are taken. */
   unusedReads(fingerprint: number, fromMs: number, toMs: number): readonly number[] {
     const { atMs = [], isTaken = [] } = this.#reads.get(fingerprint) ?? {};
-    const from = countBefore(atMs, (servedAtMs) => servedAtMs < fromMs);
-    const to = countBefore(atMs, (servedAtMs) => servedAtMs <= toMs);
+    const from = countBefore(atMs, (servedAtMs) => servedAtMs < fromMs - this.clockErrorMs);
+    const to = countBefore(atMs, (servedAtMs) => servedAtMs <= toMs + this.clockErrorMs);
     return atMs.slice(from, to).filter((_, i) => !isTaken[from + i]);
   }
 }

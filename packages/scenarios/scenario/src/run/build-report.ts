@@ -1,32 +1,29 @@
 // Builds the report from a run's results. Pure: the same results always give the same report.
 
 import { versions } from "node:process";
-import { formatCount } from "@kvorum/base";
 import type { Cluster } from "@kvorum/cluster";
 import { DurationHistogram } from "@kvorum/measurements";
 import type { NodeMeasurements } from "@kvorum/protocol";
 import {
   answerOf,
-  type Check,
-  leaveUnchecked,
   type Measured,
   type PhaseRow,
   paragraphText,
   type RampFileRow,
   type Report,
   type ReportTopology,
-  requireExamined,
   type Uncertainty,
   type WorkloadRow,
   withCaveats,
   withVerdicts,
 } from "@kvorum/report";
-import { createLatencyMatrix, datacentersOf, roundTripsOf, type Topology } from "@kvorum/wan";
-import type { Expectation } from "../expectation/expectation-schema.ts";
-import { type CheckedMetrics, verifyExpectation } from "../expectation/verify-expectation.ts";
+import { createLatencyMatrix, roundTripsOf, type Topology } from "@kvorum/wan";
+import type { CheckedMetrics } from "../expectation/verify-expectation.ts";
+import { clockErrorOf, clockWarnings } from "../measurements/clock-error.ts";
 import { exposureSeriesOf } from "../measurements/exposure.ts";
 import { findSaturation } from "../measurements/find-saturation.ts";
-import { functionChecks, functionMetricsIn, functionRow, jobChecks, jobRow } from "../measurements/function-rows.ts";
+import { functionMetricsIn, functionRow, jobRow } from "../measurements/function-rows.ts";
+import { describeSlowDisk } from "../measurements/machine-disk.ts";
 import { createPrediction } from "../measurements/predict-visibility.ts";
 import { backlogsOf, recoveriesOf } from "../measurements/recoveries.ts";
 import { otherOperationsOf, type RunFindings, regionMetrics, regionRow } from "../measurements/region-rows.ts";
@@ -38,13 +35,11 @@ import { PLAY } from "../schema/expectation-checks.ts";
 import { isRecordedAt } from "../schema/run-plan.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import { eventsOf, outagesFrom, samplesFromWrites } from "../traces/outages.ts";
-import { consistencyCheckOf } from "./consistency-check.ts";
 import type { Findings } from "./findings.ts";
 import type { Load } from "./load.ts";
-import { linksCheck } from "./measure-links.ts";
+import { expectationCheck, runChecks, unmeasuredLagChecks } from "./report-checks.ts";
 import type { MetricContext, ResultsPort } from "./sampling-ports.ts";
 import { timesAboveOf } from "./times-above.ts";
-import { findUnstalled } from "./unstalled-metrics.ts";
 import { warningsOf } from "./warnings.ts";
 
 /** What the report takes from the run's options. */
@@ -64,7 +59,14 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
   const estimated = subject.load.estimate(context);
   const measured = metricsOf(subject, context, estimated);
   const omissions = findings.script?.stalls.omissions(findings.recorder.originAtMs + findings.plan.totalMs) ?? [];
-  const warnings = [...(estimated?.warnings ?? []), ...warningsOf(scenario, cluster, findings, omissions)];
+  const clockError = clockErrorOf(findings.record.replicas);
+  const warnings = [
+    ...(estimated?.warnings ?? []),
+    ...warningsOf(scenario, cluster, findings, omissions),
+    ...clockWarnings(clockError, measured),
+  ];
+  const { slowFlushMs } = findings;
+  const busy = [slowFlushMs && describeSlowDisk(slowFlushMs), findings.busy].filter((it) => it !== null).join(", and ");
   const rampFiles = rampFilesOf(scenario);
   const clients = findings.recorder.regions.map(({ region }) => region);
   const report: Report = {
@@ -77,7 +79,9 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
     durationMs: findings.plan.phases.reduce((sum, phase) => sum + (phase.recorded ? phase.durationMs : 0), 0),
     startedAt: findings.startedAt.toISOString(),
     aborted: findings.aborted,
-    ...(findings.busy === null ? {} : { busy: findings.busy }),
+    ...(busy !== "" && { busy }),
+    ...(slowFlushMs && { slowFlushMs }),
+    ...(clockError.toRunnerMs > 0 && { clockError }),
     ...(findings.scheduling && { scheduling: findings.scheduling }),
     ...(estimated && { scale: estimated.scale }),
     ...(cluster.sharedProcesses?.length ? { sharedProcesses: cluster.sharedProcesses } : {}),
@@ -90,16 +94,11 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
     ...(findings.failovers.some(({ forced }) => forced) && { quarantinedIn: findings.spaceTimeTraces.quarantinedIn }),
     consistency: findings.consistency,
     checks: [
-      ...scenario.expectations.map((expectation) =>
-        verifyExpectation(expectation, {
-          report: measured,
-          rttMs,
-          busy: findings.busy,
-          scheduling: schedulingFor(expectation, findings),
-          findUnstalled: (value) => findUnstalled(expectation, value, { ...findings, omissions }),
-        }),
+      ...scenario.expectations.map((it) =>
+        expectationCheck(it, { ...findings, omissions }, { report: measured, rttMs }),
       ),
-      ...runChecks(findings, cluster.topology, estimated !== null),
+      ...(estimated === null ? unmeasuredLagChecks(measured, findings) : []),
+      ...runChecks(context, cluster.topology, estimated !== null),
     ],
   };
   const answer = answerOf(report, { isComplete: true }).map((it) => ({ text: paragraphText(it), results: it.results }));
@@ -344,72 +343,6 @@ function topologyOf(topology: Topology, { statuses }: Findings): ReportTopology 
         .map(({ datacenter, role }) => ({ datacenter, role })),
     })),
   };
-}
-
-/** A burst of load that is rare in the run can dominate a short phase or one region, and says nothing about the others. */
-function schedulingFor(expectation: Expectation, { plan, statuses, schedulingIn }: Findings): Findings["scheduling"] {
-  const phase = plan.phases.find(({ name }) => "phase" in expectation && name === expectation.phase);
-  const nearest = statuses
-    .filter(({ region }) => "region" in expectation && region === expectation.region)
-    .map(({ datacenter }) => datacenter);
-  return schedulingIn(phase, nearest);
-}
-
-const DROPPED_CHECK: Check = {
-  name: "run: kept its temporary databases",
-  ok: false,
-  detail: "another client dropped them, as a run does when their lease has expired: the results are invalid",
-};
-
-/** What every run must satisfy, whatever its scenario expects. */
-function runChecks(findings: Findings, topology: Topology, isSampled: boolean): readonly Check[] {
-  const { acknowledged, lost, lostUncertified } = durabilityOf(findings);
-  const { faults } = findings;
-  const ofSample = (check: Check): Check =>
-    isSampled ? { ...check, detail: `in the simulated part, ${check.detail}` } : check;
-  const failed = faults.filter(({ failure }) => failure !== null);
-  const { quiesceFailures, sharing } = findings;
-  const caughtUp = sharing.isStillWritten
-    ? "the replicas caught up with the run; other clients kept writing, so not all states were compared"
-    : "the replicas converged";
-  const { unread } = findings.lost;
-  const isDurable = ofSample({
-    name: "durability: every acknowledged write is in the log, or on the certificate of a forced failover",
-    ok: lostUncertified === 0,
-    detail: `${acknowledged} acknowledged, ${lost} lost, ${lost - lostUncertified} of them certified`,
-  });
-  return [
-    isDurable.ok && unread > 0
-      ? leaveUnchecked(isDurable, `${unread} were compacted before they could be verified`)
-      : requireExamined(acknowledged, isDurable, "no write was acknowledged"),
-    ofSample(consistencyCheckOf(findings.consistency)),
-    ...(datacentersOf(topology).length > 1 ? [linksCheck(findings.links, findings)] : []),
-    {
-      name: "replicas: healed and caught up in the end, every eventual read judged",
-      ok: quiesceFailures.length === 0,
-      detail: quiesceFailures.length === 0 ? caughtUp : quiesceFailures.join("; "),
-    },
-    ...(faults.length === 0
-      ? []
-      : [
-          {
-            name: "timeline: every fault struck",
-            ok: failed.length === 0,
-            detail:
-              failed[0] === undefined ? formatCount(faults.length, "fault") : `${failed[0].kind}: ${failed[0].failure}`,
-          },
-        ]),
-    ...(sharing.wasDropped ? [DROPPED_CHECK] : []),
-    ...findings.drivers.flatMap(({ checks }) => checks).map(ofSample),
-    ...functionChecks(findings.script?.functions.records ?? [], findings.recorder),
-    ...jobChecks(findings.script?.jobs.records ?? []),
-    ...(findings.script?.checks ?? []),
-    {
-      name: "run: went to its end",
-      ok: !findings.aborted,
-      detail: findings.aborted ? "stopped early: the results are partial" : "not interrupted",
-    },
-  ];
 }
 
 /** Time from append until durable in two datacenters, over all leaders. */

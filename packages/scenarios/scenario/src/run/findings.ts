@@ -1,6 +1,7 @@
 // The raw results of a run, from which the report is built. In a sampled run, they describe the simulated part.
 
 import type { ClusterNodeStatus } from "@kvorum/cluster";
+import type { Distribution } from "@kvorum/measurements";
 import type { JournalQuorum, NodeMeasurements } from "@kvorum/protocol";
 import type { ConsistencyRow, FailoverRow, FaultRow, LinkRow, Scheduling } from "@kvorum/report";
 import type { ClusterSampler } from "../measurements/cluster-sampler.ts";
@@ -27,6 +28,8 @@ export interface Findings {
   readonly scheduling: Scheduling | null;
   /** The same for one phase, or for clients that read from the `nearest` datacenters. */
   readonly schedulingIn: (phase: PlacedPhase | undefined, nearest: readonly string[]) => Scheduling | null;
+  /** The flushes of the recorded phases, if the cluster is on this machine and its drive is slow. */
+  readonly slowFlushMs: Distribution | null;
   readonly plan: RunPlan;
   /** Before the load. */
   readonly statuses: readonly ClusterNodeStatus[];

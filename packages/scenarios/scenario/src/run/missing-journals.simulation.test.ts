@@ -78,3 +78,9 @@ test.for([
     );
   },
 );
+
+test("missing journals: a lag that was not measured at all fails the run, and the reads are not called stale", async () => {
+  const report = await run(() => true);
+  expect(report.checks.find(({ name }) => name.startsWith("lag:"))).toMatchObject({ verdict: "failed" });
+  expect(formatReportTable(report, { color: false, width: 200, details: true })).not.toMatch(/(?<!to )100(\.0)?%/);
+});

@@ -54,9 +54,7 @@ export class ProgressTicker {
     const { signal } = this.#stopped;
     while (!signal.aborted) {
       await clock.sleepUntil(clock.nowMs() + everyMs, signal);
-      if (!signal.aborted) {
-        this.#tell();
-      }
+      this.#tell();
     }
   }
 
@@ -66,7 +64,9 @@ export class ProgressTicker {
 
   #tell(): void {
     const { onProgress, snapshot } = this.#options;
-    onProgress({ step: this.#step, fraction: this.#fraction(), ...snapshot() });
+    if (!this.#stopped.signal.aborted) {
+      onProgress({ step: this.#step, fraction: this.#fraction(), ...snapshot() });
+    }
   }
 
   #fraction(): number {

@@ -10,10 +10,12 @@ import type { Report } from "@kvorum/report";
 import { LinkedAbortController } from "@kvorum/runtime";
 import { timeAboveQueriesOf } from "../expectation/time-above-queries.ts";
 import { JOURNAL_INTERVAL_MS, MONITOR_INTERVAL_MS, MONITOR_INTERVAL_MS_MAX } from "../limits.ts";
+import { clockErrorOf } from "../measurements/clock-error.ts";
 import { ClusterSampler } from "../measurements/cluster-sampler.ts";
 import { CommitHistory } from "../measurements/commit-history.ts";
 import { JournalReader } from "../measurements/journal-reader.ts";
 import { LinkTrafficLog } from "../measurements/link-traffic.ts";
+import { MachineDisk } from "../measurements/machine-disk.ts";
 import { observedNode } from "../measurements/observed-node.ts";
 import { findBusyReason, SchedulingDelays } from "../measurements/scheduling-delays.ts";
 import { isAbandoned } from "../recording/abandoned-branches.ts";
@@ -40,6 +42,7 @@ import { quiesce, statusOf } from "./quiesce.ts";
 import { requireScale } from "./require-scale.ts";
 import type { StartSampling } from "./sampling-ports.ts";
 import { SharedSettings } from "./shared-settings.ts";
+import { SuspensionGuard } from "./suspension-guard.ts";
 import { warmUp } from "./warm-up.ts";
 
 export interface RunOptions {
@@ -68,7 +71,7 @@ export interface RunOptions {
 /**
  * Runs the scenario and returns its report. Failed expectations do not throw: see `isReportOk`.
  * @throws KvorumError unreachable, deadline_exceeded — a datacenter does not respond before the load starts, or no log
- * can be read afterwards; invalid_config — a client region is not in the topology
+ * can be read afterwards, or the run was suspended; invalid_config — a client region is not in the topology
  */
 export async function runScenario(options: RunOptions): Promise<Report> {
   const { scenario, cluster, play, importSampling } = options;
@@ -109,6 +112,7 @@ class Run {
   readonly #nodeMeasurements: NodeMeasurements[] = [];
   readonly #ticker: ProgressTicker;
   readonly #scheduling: SchedulingDelays;
+  readonly #disk = new MachineDisk();
   readonly #consistency: ConsistencyCheck;
   readonly #monitor: ClusterMonitor;
   readonly #load: Load;
@@ -132,14 +136,18 @@ class Run {
     const hasFunctions = scenario.workloads.some(({ kind }) => kind === "function");
     this.#recorder = new RunRecorder({ ...this.#plan, hasFunctions }, timeAboveQueriesOf(scenario, this.#plan));
     const { clock, topology, mode } = this.#cluster;
-    this.#scheduling = new SchedulingDelays(() => {
+    const findRecordedMs = (): number | null => {
       const atMs = clock.nowMs() - this.#recorder.originAtMs;
       return this.#recorder.originAtMs > 0 && isRecordedAt(this.#plan, atMs) ? atMs : null;
-    });
+    };
+    this.#scheduling = new SchedulingDelays(findRecordedMs);
     this.#observed = this.#cluster.nodes.map((node) =>
       observedNode(node, {
         commitsFromIndex: () => this.#monitor.nextIndex,
-        onSchedulingDelays: (delaysMs) => this.#scheduling.add(node.datacenter, delaysMs),
+        onDelays: ({ schedulingDelaysMs, flushDurationsMs }) => {
+          this.#scheduling.add(node.datacenter, schedulingDelaysMs);
+          this.#disk.add(findRecordedMs() === null ? [] : flushDurationsMs);
+        },
         signal: this.#observing.signal,
       }),
     );
@@ -183,8 +191,13 @@ class Run {
     const over = new AbortController();
     // Virtual time is never late.
     const watching = this.#cluster.mode === "live" ? this.#scheduling.run(this.#cluster.clock, over.signal) : null;
+    using suspension = new SuspensionGuard(this.#cluster, this.#journals.replicas, () => {
+      this.#ticker.stop();
+      this.#stopped.abort();
+    });
     try {
-      const findings = await this.#findings();
+      // A suspension is also the cause of any other error.
+      const findings = await this.#findings().finally(() => suspension.check());
       // Node reports a script's unhandled rejections between iterations of the event loop, which virtual time rarely needs.
       await (this.#participants.script && nextIteration());
       const report = buildReport({ ...this.#options, load: this.#load }, findings);
@@ -241,6 +254,7 @@ class Run {
       scheduling,
       schedulingIn: (phase, nearest) => scheduling && this.#scheduling.summarize(phase, nearest),
       busy: scheduling && findBusyReason(scheduling),
+      slowFlushMs: this.#cluster.isOnThisMachine ? this.#disk.findSlowFlushes() : null,
       plan: this.#plan,
       statuses,
       links,
@@ -312,6 +326,7 @@ class Run {
       const history = new CommitHistory({
         journals: this.#journals,
         acknowledgements: writes.all,
+        clockErrorMs: clockErrorOf(this.#journals.replicas).toRunnerMs,
         primaryRegion,
         end,
         fromMs,

@@ -85,6 +85,8 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
   #droppedFrames = 0;
   #closed = false;
   /** Started when the first peer on another machine connects. */
+  /** From the start: a step while a lane opens makes a peer on this machine appear to have another clock. */
+  #clockOriginMs = clockOriginMs();
   #clockTimer: NodeJS.Timeout | undefined;
 
   constructor(options: GrpcPeerTransportOptions) {
@@ -250,10 +252,9 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
 
   /** A wall-clock step invalidates the origin sent to other machines, so their lanes are reopened. */
   #watchClock(): NodeJS.Timeout {
-    let originMs = clockOriginMs();
     return setInterval(() => {
-      if (Math.abs(clockOriginMs() - originMs) > SAME_CLOCK_MS_MAX) {
-        originMs = clockOriginMs();
+      if (Math.abs(clockOriginMs() - this.#clockOriginMs) > SAME_CLOCK_MS_MAX) {
+        this.#clockOriginMs = clockOriginMs();
         for (const peer of this.#peers.values()) {
           endStreams(peer);
           peer.dialed.redial();

@@ -201,6 +201,7 @@ function statusOf(host: SimDatacenter): NodeStatus {
     promisedTo: promised?.claimant ?? "",
     links: { enabled: false, active: [] },
     flushDelayMs: 0,
+    quickFlushMs: 0,
     isExposedByUpgrade: false,
     tlsRejection: "",
     isAtConnectionLimit: false,

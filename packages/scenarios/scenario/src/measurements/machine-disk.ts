@@ -1,0 +1,26 @@
+// The flushes of a cluster on this machine. All its datacenters share one drive, which real ones do not.
+import { formatMs } from "@kvorum/base";
+import { type Distribution, DRIVE, DurationHistogram } from "@kvorum/measurements";
+
+export class MachineDisk {
+  readonly #flushes = new DurationHistogram();
+
+  /** @param durationsMs without an injected delay */
+  add(durationsMs: readonly number[]): void {
+    for (const durationMs of durationsMs) {
+      this.#flushes.record(durationMs);
+    }
+  }
+
+  /** The durations of the flushes; null unless the drive is slow. */
+  findSlowFlushes(): Distribution | null {
+    const isSlow =
+      this.#flushes.count >= DRIVE.flushesMin &&
+      this.#flushes.percentileMs(100 * DRIVE.quickShare) >= DRIVE.slowFlushMsMin;
+    return isSlow ? this.#flushes.distribution() : null;
+  }
+}
+
+export function describeSlowDisk({ p50 }: Distribution): string {
+  return `this machine's disk is slow (the median flush took ${formatMs(p50)}; --on sim does not use the disk)`;
+}
