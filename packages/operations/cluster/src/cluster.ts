@@ -39,6 +39,8 @@ export interface Cluster extends AsyncDisposable {
   links(): Promise<LinksInForce>;
   /** The injected flush delay in ms, by datacenter. */
   slowDisks(): Promise<SlowDisks>;
+  /** How a live cluster differs from a default one in other ways than those, as sentences without a full stop. */
+  describeSettings?(): Promise<readonly string[]>;
   /** @throws KvorumError unreachable, deadline_exceeded — no datacenter accepts the client */
   openClient(options: ClientOptions): Promise<ClusterKv>;
   /**

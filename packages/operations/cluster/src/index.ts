@@ -73,9 +73,10 @@ export type {
   PrimaryLoss,
 } from "./faults/fault-controls.ts";
 export type { FaultDraw } from "./faults/fault-kind.ts";
-export { FaultRunner, failureText, type InjectedFault } from "./faults/fault-runner.ts";
+export { type EarlierFaults, FaultRunner, failureText, type InjectedFault } from "./faults/fault-runner.ts";
 export {
   describeFault,
+  describeLinkChange,
   FAULT_NAMES,
   type FaultAction,
   type FaultName,

@@ -59,6 +59,7 @@ import {
 } from "./live/cluster-record.ts";
 import { readStatusOver } from "./live/cluster-status.ts";
 import { liveClock } from "./live/live-clock.ts";
+import { describeNodeSettings } from "./live/node-settings.ts";
 import { SuspensionWatch } from "./live/suspension-watch.ts";
 import { findSharedProcesses, requireOwnProcesses } from "./processes/shared-processes.ts";
 
@@ -112,6 +113,17 @@ export class LiveCluster implements Cluster {
     await this.#adoptFaults();
     const saved = await findSavedFaults(this.#initial);
     return saved === null ? slowDisksFromStatus(await this.status()) : (saved.slowDisks ?? {});
+  }
+
+  async describeSettings(): Promise<readonly string[]> {
+    const { record } = this;
+    const disconnected = (await record.site.findDisconnected?.(record)) ?? [];
+    return [
+      ...disconnected.map((datacenter) => `${datacenter} is disconnected`),
+      // Other hosts have real links.
+      ...(this.#isOnHosts || (await this.links()).enabled ? [] : ["the emulated WAN is off"]),
+      ...describeNodeSettings(record.settings),
+    ];
   }
 
   async openClient(options: ClientOptions): Promise<ClusterKv> {

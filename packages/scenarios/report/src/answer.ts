@@ -38,8 +38,23 @@ const CHANGES_NAMED_MAX = 2;
 /** The worst first. Unless `isComplete`, only the first few episodes are included. */
 export function answerOf(report: Report, { isComplete }: { readonly isComplete: boolean }): readonly Paragraph[] {
   // The measurement behind the cause follows the medians.
-  const caveat = report.busy && `These times and stale reads are unreliable: ${report.busy.replace(/ \(.*?\)/g, "")}.`;
-  return paragraphsOf(report, isComplete).map((it, i) => (i === 0 && caveat ? { ...it, caveat } : it));
+  const busy = report.busy && `These times and stale reads are unreliable: ${report.busy.replace(/ \(.*?\)/g, "")}.`;
+  const caveat = [...conditionSentences(report), ...(busy ? [busy] : [])].join(" ");
+  const paragraphs = paragraphsOf(report, isComplete);
+  const [first = { headline: "", detail: "", results: [] }, ...others] = paragraphs;
+  return caveat === "" ? paragraphs : [{ ...first, caveat }, ...others];
+}
+
+function conditionSentences({ conditions }: Report): readonly string[] {
+  const { before = [], after = [] } = conditions ?? {};
+  const lists = {
+    "Injected or set before this run": before,
+    "Healed during the run": before.filter((it) => !after.includes(it)),
+    "Changed during the run": after.filter((it) => !before.includes(it)),
+  };
+  return Object.entries(lists).flatMap(([label, texts]) =>
+    texts.length === 0 ? [] : `${label}: ${texts.join("; ")}.`,
+  );
 }
 
 export function paragraphText({ caveat = "", headline, detail }: Omit<Paragraph, "episode">): string {

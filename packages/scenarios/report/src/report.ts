@@ -234,6 +234,11 @@ export const reportSchema = z
     aborted: z.boolean(),
     /** Set if the machine was busy or its disk slow: why this run's latencies are unreliable. */
     busy: z.string().optional(),
+    /** The cluster's own faults and settings, before the run and after it. Absent if it had none before. */
+    conditions: z
+      .strictObject({ before: z.array(z.string()).readonly(), after: z.array(z.string()).readonly() })
+      .readonly()
+      .optional(),
     /** Absent on virtual time. */
     scheduling: schedulingSchema.optional(),
     /** The datacenters' flushes without injected delays, if they shared this machine's disk and it was slow. */

@@ -3,7 +3,7 @@
 // Faults overlap, and healing one must leave the others active: a node stays down while another fault keeps it down, and the
 // remaining link faults are injected again after a link is healed.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
-import type { Topology } from "@kvorum/wan";
+import type { LinkChange, Topology } from "@kvorum/wan";
 import type { FaultControls, FaultEffect } from "./fault-controls.ts";
 import { type FaultAction, faultKind, injectFault, labelFault } from "./faults.ts";
 import { datacentersIn } from "./targets.ts";
@@ -26,7 +26,16 @@ export interface InjectedFault {
   failure: string | null;
 }
 
+/** The faults that a cluster had before the runner's first one. */
+export interface EarlierFaults {
+  readonly links: readonly LinkChange[];
+  /** Flush delays in ms, by datacenter. */
+  readonly slowDisks: Readonly<Record<string, number>>;
+}
+
 export class FaultRunner {
+  /** Healing one of the runner's faults returns to these. Only an injected action that heals removes them. */
+  earlier: EarlierFaults = { links: [], slowDisks: {} };
   readonly #cluster: FaultTarget;
   /** In the order of injection. Includes lasting faults whose injection failed halfway. */
   readonly #unhealed = new Map<InjectedFault, AbortController>();
@@ -71,7 +80,7 @@ export class FaultRunner {
       healed.abort();
       const undo = undoOf(fault.action);
       if (undo !== null) {
-        await this.#injectUntracked(this.#withoutHeld(undo));
+        await this.#undo(this.#withoutHeld(undo));
         await this.#restoreLinkFaults(undo);
       }
       this.#end(fault);
@@ -90,7 +99,7 @@ export class FaultRunner {
     );
     // A run without faults leaves the links as the cluster's owner configured them.
     if (this.#hasInjected) {
-      await this.#injectUntracked({ kind: "heal", a: null, b: null }).catch((error) =>
+      await this.#undo({ kind: "heal", a: null, b: null }).catch((error) =>
         problems.push(`links and disks: ${failureText(error)}`),
       );
     }
@@ -110,6 +119,7 @@ export class FaultRunner {
     }
     const effect = await injectFault(action, this.#cluster.faultControls(run), run);
     if (!needsHealing(action)) {
+      this.earlier = withoutHealed(this.earlier, action);
       // For example, a restart ends an earlier kill.
       for (const ended of [fault, ...earlier.filter((other) => undoes(action, other.action))]) {
         this.#end(ended);
@@ -126,6 +136,22 @@ export class FaultRunner {
 
   #injectUntracked(action: FaultAction): Promise<FaultEffect> {
     return injectFault(action, this.#cluster.faultControls({}));
+  }
+
+  /** A link gets its earlier faults in the same change that heals it, so that it is never without them. */
+  #undo(undo: FaultAction): Promise<FaultEffect> {
+    const controls = this.#cluster.faultControls({});
+    const { links, slowDisks } = this.earlier;
+    const restoreDisks = async (datacenters: readonly DatacenterId[]): Promise<void> => {
+      for (const [flushMs, some] of Map.groupBy(datacenters, (id) => slowDisks[id] ?? 0)) {
+        await controls.slowDisks(some, flushMs);
+      }
+    };
+    return injectFault(undo, {
+      ...controls,
+      changeLinks: (change) => controls.changeLinks({ ...change, changes: [...(change.changes ?? []), ...links] }),
+      ...(Object.keys(slowDisks).length > 0 && { slowDisks: restoreDisks }),
+    });
   }
 
   #activeUndoneBy({ kind }: FaultAction): readonly InjectedFault[] {
@@ -148,6 +174,20 @@ export class FaultRunner {
 export function failureText(error: unknown): string {
   const { code, message } = KvorumError.from(error);
   return `${code}: ${message}`;
+}
+
+/** @param action one that needs no healing itself */
+function withoutHealed({ links, slowDisks }: EarlierFaults, action: FaultAction): EarlierFaults {
+  if (action.kind === "slow-disk") {
+    return { links, slowDisks: { ...slowDisks, ...Object.fromEntries(action.datacenters.map((id) => [id, 0])) } };
+  }
+  if (action.kind !== "heal") {
+    return { links, slowDisks };
+  }
+  const { a: from, b: to } = action;
+  return from === null
+    ? { links: [], slowDisks: {} }
+    : { links: links.length === 0 ? [] : [...links, { from, to, bothWays: true, heal: true }], slowDisks };
 }
 
 function undoOf(action: FaultAction): FaultAction | null {

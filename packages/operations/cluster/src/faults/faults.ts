@@ -1,6 +1,6 @@
 // The union of all fault kinds, derived from their definitions, and what works on any of them.
 import { type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
-import type { Topology } from "@kvorum/wan";
+import type { LinkChange, Topology } from "@kvorum/wan";
 import { z } from "zod";
 import type { FaultControls, FaultEffect, FaultLifetime } from "./fault-controls.ts";
 import type { FaultKind } from "./fault-kind.ts";
@@ -99,6 +99,20 @@ export function resolveFault(fault: PlannedFault, places: Places): FaultAction {
 /** The resulting state, as a sentence without a full stop. */
 export function describeFault(action: FaultAction): string {
   return faultKind(action.kind).describe(action);
+}
+
+/** The same for an active link change, which may have the effects of several faults. */
+export function describeLinkChange({ from: a, to: b, bothWays, ...change }: LinkChange): string {
+  const { heal, partitioned, rttMs, lossPercent: percent, bandwidthBytesPerSecond: bytesPerSecond } = change;
+  const ends = { a, b, oneWay: !bothWays };
+  const actions: readonly (FaultAction | false)[] = [
+    (heal === true || partitioned === false) && { kind: "heal", a, b },
+    partitioned === true && { kind: "partition", ...ends },
+    rttMs !== undefined && { kind: "slow-link", a, b, rttMs },
+    percent !== undefined && { kind: "loss", ...ends, percent },
+    bytesPerSecond !== undefined && { kind: "bandwidth", ...ends, bytesPerSecond },
+  ];
+  return actions.flatMap((action) => (action ? describeFault(action) : [])).join(", and ");
 }
 
 /** Target and magnitude for reports. With a topology, a whole region goes by its name. */

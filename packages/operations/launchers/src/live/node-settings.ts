@@ -1,4 +1,5 @@
 // A cluster's start settings, passed to every node on each start.
+import { formatBytes, formatExactMs } from "@kvorum/base";
 import { z } from "zod";
 
 export const nodeSettingsSchema = z.object({
@@ -15,3 +16,15 @@ export const nodeSettingsSchema = z.object({
 
 /** Omitted settings use the defaults of packages/node. */
 export type NodeSettings = Readonly<z.output<typeof nodeSettingsSchema>>;
+
+/** Those that were given, as sentences without a full stop. */
+export function describeNodeSettings(settings: NodeSettings): readonly string[] {
+  const { reads, regionLeaseMs, operationsOpenMax, pauseTimers, logKeptBytes } = settings;
+  return [
+    reads === "lease" && "strong reads use the leader's lease",
+    regionLeaseMs !== undefined && `the region lease is ${regionLeaseMs === 0 ? "off" : formatExactMs(regionLeaseMs)}`,
+    operationsOpenMax !== undefined && `a node accepts ${operationsOpenMax} operations in flight`,
+    pauseTimers === true && "expiry and queue delivery are paused",
+    logKeptBytes !== undefined && `a node keeps ${formatBytes(logKeptBytes)} of its log`,
+  ].filter((text) => text !== false);
+}

@@ -3,7 +3,7 @@
 import type { ClusterNodeStatus } from "@kvorum/cluster";
 import type { Distribution } from "@kvorum/measurements";
 import type { JournalQuorum, NodeMeasurements } from "@kvorum/protocol";
-import type { ConsistencyRow, FailoverRow, FaultRow, LinkRow, Scheduling } from "@kvorum/report";
+import type { ConsistencyRow, FailoverRow, FaultRow, LinkRow, Report, Scheduling } from "@kvorum/report";
 import type { ClusterSampler } from "../measurements/cluster-sampler.ts";
 import type { LinkTrafficLog } from "../measurements/link-traffic.ts";
 import type { RunRecord } from "../measurements/run-record.ts";
@@ -16,6 +16,7 @@ import type { PlacedPhase, RunPlan } from "../schema/run-plan.ts";
 import type { ScriptRun } from "../script/script-run.ts";
 import type { Traces } from "../traces/collect-traces.ts";
 import type { WorkloadDriver } from "../workload/workload-driver.ts";
+import type { SharedSettings } from "./shared-settings.ts";
 
 export interface Findings {
   readonly startedAt: Date;
@@ -41,7 +42,8 @@ export interface Findings {
   readonly recorder: RunRecorder;
   readonly nodeMeasurements: readonly NodeMeasurements[];
   /** How the other clients of an existing cluster affected the run. */
-  readonly sharing: Readonly<Record<"hasJoinedAudit" | "isStillWritten" | "wasDropped", boolean>>;
+  readonly sharing: Pick<SharedSettings, "joinedAudit"> & Readonly<Record<"isStillWritten" | "wasDropped", boolean>>;
+  readonly conditions: Report["conditions"];
   readonly quorums: readonly JournalQuorum[];
   /** What kept the cluster from quiescing, and what could not be healed. */
   readonly quiesceFailures: readonly string[];

@@ -224,6 +224,7 @@ class Run {
     const { nodes, clock, topology } = this.#cluster;
     this.#ticker.enter("links");
     const statuses = await Promise.all(nodes.map(statusOf));
+    await this.#settings.recordConditions(statuses);
     const isLive = this.#cluster.mode === "live";
     if (isLive) {
       await this.#settings.startAudit(this.#seed);
@@ -265,8 +266,9 @@ class Run {
       nodeMeasurements: this.#nodeMeasurements,
       quorums: this.#journals.quorums.flat(),
       quiesceFailures,
+      conditions: await this.#settings.compareConditions(),
       sharing: {
-        hasJoinedAudit: this.#settings.hasConcurrentRun,
+        joinedAudit: this.#settings.joinedAudit,
         isStillWritten: this.#isStillWritten,
         wasDropped: isolation !== undefined && (await isolation.wasDropped()),
       },
@@ -350,12 +352,12 @@ class Run {
   async #runLoad(): Promise<void> {
     const { scenario, play } = this.#options;
     const { clock } = this.#cluster;
-    await this.#settings.setAdversary(scenario.adversaryMs);
+    await this.#settings.startAdversary(scenario.adversaryMs);
     await Promise.all([takeMeasurements(this.#cluster.nodes), this.#journals.readAll()]);
     const originAtMs = clock.nowMs();
     this.#recorder.begin(originAtMs);
     this.#traffic.begin(originAtMs);
-    this.#timeline.begin(originAtMs);
+    this.#timeline.begin(originAtMs, this.#settings.earlierFaults);
     const over = new AbortController();
     this.#background.push(this.#sampler.run(originAtMs, over.signal));
     const faults = this.#timeline.run(AbortSignal.any([this.#signal, over.signal]));
@@ -379,10 +381,10 @@ class Run {
     }
   }
 
-  /** Heals all faults after a failed run. Never rejects. */
+  /** Heals the faults of a failed run. Never rejects. */
   async #undo(): Promise<void> {
     await this.#timeline.healAll();
-    await this.#settings.setAdversary(null).catch(() => {}); // the run's original error is the one to report
+    await this.#settings.restoreAdversary().catch(() => {}); // the run's original error is the one to report
   }
 
   #probes(originAtMs: number): readonly Promise<void>[] {
@@ -416,7 +418,7 @@ class Run {
     const { writes, visibility, script } = this.#participants;
     const loadMs = clock.nowMs() - this.#recorder.originAtMs;
     const unhealed = await this.#timeline.healAll();
-    await this.#settings.setAdversary(null);
+    await this.#settings.restoreAdversary();
     await script?.stopCalls();
     const before = await quiesce({
       nodes,

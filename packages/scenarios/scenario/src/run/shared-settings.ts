@@ -1,15 +1,34 @@
-// The settings that a node has only once, and that a run therefore shares with the cluster's other runs.
-import type { Cluster, ClusterNode } from "@kvorum/cluster";
+// The faults and settings of a cluster, which a run shares with the cluster's owner and with other runs. A run leaves them as it found them.
+import { formatExactMs } from "@kvorum/base";
+import {
+  type Cluster,
+  type ClusterNode,
+  type ClusterNodeStatus,
+  describeFault,
+  describeLinkChange,
+  type EarlierFaults,
+} from "@kvorum/cluster";
+import type { AuditPlan } from "@kvorum/protocol";
+import type { Report } from "@kvorum/report";
 import { AUDIT_EXAMPLES_MAX } from "../limits.ts";
 import type { Isolation } from "./isolation-port.ts";
 
 const AUDIT_ID_PREFIX = "scenario-";
 
+interface Conditions extends EarlierFaults {
+  readonly adversaryMs: number | null;
+  /** All of them in words. */
+  readonly texts: readonly string[];
+}
+
+const NO_CONDITIONS: Conditions = { links: [], slowDisks: {}, adversaryMs: null, texts: [] };
+
 export class SharedSettings {
-  /** Whether another run used the cluster when the audit was due to start. */
-  hasConcurrentRun = false;
+  /** Whose audit was running when that of the run was due to start. */
+  joinedAudit: "run" | "owner" | null = null;
   readonly #cluster: Cluster;
   readonly #isolation: Isolation | undefined;
+  #found = NO_CONDITIONS;
   #hasSetAdversary = false;
 
   constructor(cluster: Cluster, isolation: Isolation | undefined) {
@@ -17,29 +36,81 @@ export class SharedSettings {
     this.#isolation = isolation;
   }
 
+  /** The faults that must outlast the run. */
+  get earlierFaults(): EarlierFaults {
+    return this.#found;
+  }
+
+  /** Call it before the run changes anything. */
+  async recordConditions(statuses: readonly ClusterNodeStatus[]): Promise<void> {
+    const found = await this.#readConditions(statuses);
+    // They may be those of a concurrent run, and restoring them after that run has ended would leave them forever.
+    const isOwners = found.texts.length > 0 && !(await this.#isolation?.hasConcurrentRun());
+    this.#found = isOwners ? found : { ...NO_CONDITIONS, texts: found.texts };
+  }
+
+  /** Undefined if the run found none. Call it after the run has undone its own changes. */
+  async compareConditions(): Promise<Report["conditions"]> {
+    const before = this.#found.texts;
+    if (before.length === 0) {
+      return undefined;
+    }
+    const { datacenters } = await this.#cluster.status();
+    return { before, after: (await this.#readConditions(datacenters.flatMap(({ node }) => node ?? []))).texts };
+  }
+
   /**
-   * Starts the audit of stale reads and session violations on the nodes that respond. It joins the audit of a concurrent run,
-   * whose counts a restart would discard.
+   * Starts the audit of stale reads and session violations on the nodes that respond. It joins the audit of a concurrent run or of the
+   * cluster's owner, whose counts a restart would discard.
    */
   async startAudit(seed: number): Promise<void> {
     const plan = { auditId: `${AUDIT_ID_PREFIX}${seed}`, prefixParts: 1, examplesMax: AUDIT_EXAMPLES_MAX };
-    this.hasConcurrentRun = this.#isolation !== undefined && (await this.#isolation.hasConcurrentRun());
-    const join = async (node: ClusterNode): Promise<void> => {
-      const running = await node.takeAudit();
-      if (running.status !== "running" || !running.plan?.auditId.startsWith(AUDIT_ID_PREFIX)) {
-        await node.startAudit(plan);
-      }
-    };
+    const hasConcurrentRun = this.#isolation !== undefined && (await this.#isolation.hasConcurrentRun());
+    const { nodes } = this.#cluster;
+    const running = this.#isolation === undefined ? [] : await Promise.all(nodes.map(findRunningAudit));
+    const owners = running.find((it) => it !== null && !it.auditId.startsWith(AUDIT_ID_PREFIX));
+    this.joinedAudit = hasConcurrentRun ? "run" : owners ? "owner" : null;
     await Promise.allSettled(
-      this.#cluster.nodes.map((node) => (this.hasConcurrentRun ? join(node) : node.startAudit(plan))),
+      nodes.filter((_, i) => !(this.joinedAudit && running[i])).map((node) => node.startAudit(owners ?? plan)),
     );
   }
 
-  /** Does not turn off an adversary that may be a concurrent run's. */
-  async setAdversary(boundMs: number | null): Promise<void> {
-    this.#hasSetAdversary ||= boundMs !== null;
-    if (this.#hasSetAdversary || this.#isolation === undefined || !(await this.#isolation.hasConcurrentRun())) {
+  /** @param boundMs the scenario's; null keeps that of the cluster */
+  async startAdversary(boundMs: number | null): Promise<void> {
+    if (boundMs !== null) {
+      this.#hasSetAdversary = true;
       await this.#cluster.setAdversary(boundMs);
     }
   }
+
+  /** Idempotent. */
+  async restoreAdversary(): Promise<void> {
+    if (this.#hasSetAdversary) {
+      await this.#cluster.setAdversary(this.#found.adversaryMs);
+    }
+  }
+
+  async #readConditions(statuses: readonly ClusterNodeStatus[]): Promise<Conditions> {
+    const cluster = this.#cluster;
+    // A cluster that was created for the run has the scenario's own settings.
+    const [{ active: links }, slowDisks, settings = []] = await Promise.all([
+      cluster.links(),
+      cluster.slowDisks(),
+      this.#isolation && cluster.describeSettings?.(),
+    ]);
+    const adversaryMs = statuses.find((it) => it.adversaryBoundMs !== null)?.adversaryBoundMs ?? null;
+    const disks = cluster.nodes.flatMap(({ datacenter }) => {
+      const flushMs = slowDisks[datacenter];
+      return flushMs === undefined ? [] : describeFault({ kind: "slow-disk", datacenters: [datacenter], flushMs });
+    });
+    const adversary =
+      adversaryMs === null ? [] : [`the adversary makes eventual reads up to ${formatExactMs(adversaryMs)} stale`];
+    const texts = [...new Set(links.map(describeLinkChange)), ...disks, ...adversary, ...settings];
+    return { links, slowDisks, adversaryMs, texts };
+  }
+}
+
+async function findRunningAudit(node: ClusterNode): Promise<AuditPlan | null> {
+  const audit = await node.takeAudit().catch(() => null);
+  return audit?.status === "running" ? audit.plan : null;
 }

@@ -8,6 +8,7 @@ import {
   type Cluster,
   ClusterPoller,
   datacentersIn,
+  type EarlierFaults,
   type FaultAction,
   type FaultEffect,
   FaultRunner,
@@ -108,8 +109,12 @@ export class Timeline {
     return this.#backlogConditions > 0;
   }
 
-  /** Times in rows count from this instant of the cluster's clock. */
-  begin(originAtMs: number): void {
+  /**
+   * @param originAtMs times in rows count from this instant of the cluster's clock
+   * @param earlier the faults that stay when the timeline's own are healed
+   */
+  begin(originAtMs: number, earlier: EarlierFaults = this.#runner.earlier): void {
+    this.#runner.earlier = earlier;
     this.#originAtMs = originAtMs;
   }
 

@@ -1,7 +1,5 @@
 // Derives events from two consecutive scenes, so that faults injected with `kvorum fault` appear too.
-import type { FaultAction } from "@kvorum/cluster";
-import { describeFault } from "@kvorum/cluster/faults";
-import type { LinkChange } from "@kvorum/wan";
+import { describeLinkChange } from "@kvorum/cluster/faults";
 import { isStarting, type Scene, type SceneDatacenter } from "../protocol/scene.ts";
 import type { Event } from "../protocol/update.ts";
 
@@ -50,7 +48,7 @@ function conditionsOf({ links, datacenters }: Scene): readonly Condition[] {
   return [
     ...links.map((change) => ({
       id: `link ${JSON.stringify(change)}`,
-      says: describeFault(actionOf(change)),
+      says: describeLinkChange(change),
       places: change.to === null ? [change.from] : [change.from, change.to],
     })),
     ...datacenters.flatMap(conditionsAt),
@@ -68,18 +66,4 @@ function conditionsAt({ datacenter, state, flushMs }: SceneDatacenter): readonly
       ? []
       : [{ id: `disk ${datacenter}`, says: `every flush at ${datacenter} takes ${flushMs} ms longer`, places }]),
   ];
-}
-
-/** The fault that causes a link change. */
-function actionOf({ from, to, bothWays, ...change }: LinkChange): FaultAction {
-  const ends = { a: from, b: to };
-  if (change.partitioned === true) {
-    return { kind: "partition", ...ends, oneWay: !bothWays };
-  }
-  if (change.rttMs !== undefined) {
-    return { kind: "slow-link", ...ends, rttMs: change.rttMs };
-  }
-  return change.lossPercent === undefined
-    ? { kind: "bandwidth", ...ends, bytesPerSecond: change.bandwidthBytesPerSecond ?? 0 }
-    : { kind: "loss", ...ends, percent: change.lossPercent };
 }
