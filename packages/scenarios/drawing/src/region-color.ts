@@ -26,10 +26,14 @@ export function regionClass(regions: readonly ColoredRegion[], region: string): 
 }
 
 /** The class of a datacenter's lines: its region's colour, with its own line style. */
-export function datacenterClass(regions: readonly ColoredRegion[], datacenter: string): string {
+export function datacenterClass(
+  regions: readonly ColoredRegion[],
+  datacenter: string,
+  { skippedStyles = 0 }: { readonly skippedStyles?: number } = {},
+): string {
   const home = regions.find(({ datacenters }) => datacenters.includes(datacenter));
   const position = home?.datacenters.indexOf(datacenter) ?? 0;
-  return `${regionClass(regions, home?.region ?? "")} line-${(position % LINE_STYLES) + 1}`;
+  return `${regionClass(regions, home?.region ?? "")} line-${(position % (LINE_STYLES - skippedStyles)) + skippedStyles + 1}`;
 }
 
 /** Of regions with the same colour, one with datacenters keeps it, and the others take colours that are left. */

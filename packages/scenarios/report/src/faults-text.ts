@@ -32,7 +32,7 @@ const FAULT_PHRASES: Readonly<Record<string, string>> = {
   "transfer-leadership": "the transfer of leadership to",
 };
 
-function faultText({ kind, target }: FaultRow): string {
+export function faultText({ kind, target }: FaultRow): string {
   const places = target
     .replace(/ [↔→] everyone else$/, "")
     .split(" ")

@@ -6,6 +6,7 @@ export { checkTitle } from "./check-title.ts";
 export { type Comparison, compareReports } from "./compare.ts";
 export type { Cdf } from "./distribution-schema.ts";
 export { episodesOf } from "./episodes.ts";
+export { faultText } from "./faults-text.ts";
 export type { FunctionException, FunctionMetrics, FunctionRow, OtherOperations } from "./function-schema.ts";
 export { regionMap } from "./html/map-section.ts";
 export { renderReportPage } from "./html/report-page.ts";

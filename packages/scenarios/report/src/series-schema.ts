@@ -50,6 +50,8 @@ const exposurePoint = z
   .readonly();
 export type ExposurePoint = z.output<typeof exposurePoint>;
 
+const lagPoint = z.strictObject({ atMs: ms, lagMs: ms.nullable() }).readonly();
+
 export const seriesSchema = z
   .strictObject({
     /**
@@ -63,6 +65,14 @@ export const seriesSchema = z
     replicas: z
       .array(z.strictObject({ datacenter: z.string(), points: z.array(replicaPoint).readonly() }).readonly())
       .readonly(),
+    /**
+     * The age of the oldest commit that a replica had not applied, if that ever differs from its region's exposure; null where it is
+     * unknown. Absent if no replica's does, and from a sampled run.
+     */
+    lateReplicas: z
+      .array(z.strictObject({ datacenter: z.string(), points: z.array(lagPoint).readonly() }).readonly())
+      .readonly()
+      .optional(),
     /** What would be lost if the primary region vanished at that moment, per region that it is shipped to. */
     exposure: z
       .array(z.strictObject({ region: z.string(), points: z.array(exposurePoint).readonly() }).readonly())

@@ -197,6 +197,14 @@ export const FLUSH_WAITS: Readonly<Record<string, number>> & { readonly other: n
   other: 4,
 };
 
+export const LATE_REPLICA = {
+  /** A replica gets a line in the chart of lag if it is behind its region's line by both of these. Closer lines look like one. */
+  gapMsMin: 5,
+  gapShareMin: 0.1,
+  /** A failed check names a replica with this share of the worst one's late entries. A few are late by chance. */
+  entriesShareMin: 0.25,
+} as const;
+
 /** A node's clock that moves by this much against the runner's between two journal pages was suspended, in ms. Drift is far less. */
 export const CLOCK_JUMP_MS_MIN = 1_000;
 /** A report names the error of a clock's offset if it exceeds both. `report compare` ignores smaller differences too. */

@@ -246,6 +246,20 @@ function exposureCharts(report: Report): readonly Chart[] {
       gapMs: Math.max(bucketMs, EXPOSURE_GAP_SAMPLES * (report.mode === "live" ? SAMPLE_MS_LIVE : SAMPLE_MS_SIM)),
       points: points.map((point) => [point.atMs, pointValue(point)] as const),
     }));
+  const lateReplicas = (report.series.lateReplicas ?? []).map(
+    ({ datacenter, points }): TimeSeries => ({
+      label: datacenter,
+      // The solid line is the region's.
+      className: datacenterClass(coloredRegions(report), datacenter, { skippedStyles: 1 }),
+      path: null,
+      gapMs: bucketMs,
+      points: points.map(({ atMs, lagMs }) => [atMs, lagMs] as const),
+    }),
+  );
+  const replicasNote =
+    lateReplicas.length === 0
+      ? ""
+      : " A replica that applied commits later has its own line, and counts in replicationLagMs.";
   return [
     {
       heading: "Unreplicated data",
@@ -259,10 +273,10 @@ function exposureCharts(report: Report): readonly Chart[] {
     },
     {
       heading: LAG,
-      note: `age of the oldest commit that is not on disk there, the maximum of every ${formatMs(bucketMs)}. Without writes, there is no line.`,
+      note: `age of the oldest commit that is not on disk there, the maximum of every ${formatMs(bucketMs)}. Without writes, there is no line.${replicasNote}`,
       unit: "ms",
       scale: "linear",
-      series: seriesOf(({ ageMs }) => ageMs).map((series) => ({
+      series: [...seriesOf(({ ageMs }) => ageMs), ...lateReplicas].map((series) => ({
         ...series,
         path: null,
         gapMs: Math.max(series.gapMs ?? 0, LAG_GAP_MS_MIN),

@@ -33,6 +33,8 @@ export interface CheckedMetrics {
   readonly slowFlushMs?: Distribution | null;
   /** How far the expectation's metric can be off, because it is measured with two clocks. */
   readonly clockErrorMs?: number;
+  /** Where and when the metric exceeded this upper bound; null if that is unknown. */
+  readonly explainExcess?: (limit: number) => string | null;
   /** What a metric may have been with the operations that a play omitted during stalls; undefined if it omitted none. */
   readonly findUnstalled?: (measured: number) => number | undefined;
 }
@@ -52,6 +54,14 @@ export function verifyExpectation(expectation: Expectation, metrics: CheckedMetr
   const measured = findExpected(expectation, metrics.report)?.high;
   const unstalled = check.ok && measured !== undefined ? metrics.findUnstalled?.(measured) : undefined;
   const { factor, format } = unitOf(expectation, metrics);
+  if (!check.ok && measured !== undefined) {
+    const limit =
+      boundsOf(expectation, factor)
+        .find(({ holds }) => !holds(measured))
+        ?.limit(measured) ?? Infinity;
+    const cause = limit <= measured && metrics.explainExcess?.(limit);
+    return cause ? { ...check, detail: `${check.detail}; ${cause}` } : check;
+  }
   if (unstalled === undefined || boundsOf(expectation, factor).every(({ holds }) => holds(unstalled))) {
     return check;
   }

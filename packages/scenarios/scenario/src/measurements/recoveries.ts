@@ -139,7 +139,12 @@ function findCaughtUp({ history, endMs }: RunRecord, replica: ReplicaRecord, fro
  * Peak lag, of a region or of one datacenter: the greatest age of the oldest commit that none of these replicas had applied.
  * Lag falls only when an entry is applied, and when a new epoch abandons what a replica lacks.
  */
-function peakLagMsOf(record: RunRecord, replicas: readonly ReplicaRecord[], fromMs: number, toMs: number): number {
+export function peakLagMsOf(
+  record: RunRecord,
+  replicas: readonly ReplicaRecord[],
+  fromMs: number,
+  toMs: number,
+): number {
   const steps = replicas.flatMap((replica) => replica.stepsBetween("furthest", fromMs, toMs).map(({ atMs }) => atMs));
   const epochStarts = record.history.epochStartsMs.filter((atMs) => fromMs < atMs && atMs < toMs);
   return [...steps, ...epochStarts, toMs].reduce(

@@ -23,6 +23,7 @@ import { clockErrorOf, clockWarnings } from "../measurements/clock-error.ts";
 import { exposureSeriesOf } from "../measurements/exposure.ts";
 import { findSaturation } from "../measurements/find-saturation.ts";
 import { functionMetricsIn, functionRow, jobRow } from "../measurements/function-rows.ts";
+import { lateReplicaSeriesOf } from "../measurements/late-replicas.ts";
 import { describeSlowDisk } from "../measurements/machine-disk.ts";
 import { createPrediction } from "../measurements/predict-visibility.ts";
 import { backlogsOf, recoveriesOf } from "../measurements/recoveries.ts";
@@ -80,6 +81,7 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
     startedAt: findings.startedAt.toISOString(),
     aborted: findings.aborted,
     ...(busy !== "" && { busy }),
+    ...(findings.conditions && { conditions: findings.conditions }),
     ...(slowFlushMs && { slowFlushMs }),
     ...(clockError.toRunnerMs > 0 && { clockError }),
     ...(findings.scheduling && { scheduling: findings.scheduling }),
@@ -200,6 +202,8 @@ function measureMetrics(context: MetricContext): Omit<Measured, "topology" | "fa
   const recoveries = recoveriesOf(record, findings.faults, context.rttMs);
   const functions = findings.script?.functions.records ?? [];
   const jobs = findings.script?.jobs.records ?? [];
+  const exposure = exposureSeriesOf(record, plan);
+  const lateReplicas = lateReplicaSeriesOf(record, plan, exposure);
   const machines = samples.machines.rows;
   const regions = recorder.regions.map((own) =>
     regionRow(
@@ -234,7 +238,8 @@ function measureMetrics(context: MetricContext): Omit<Measured, "topology" | "fa
       bucketMs: findings.plan.bucketMs,
       clients: recorder.regions.map(({ region }) => ({ region, points: recorder.seriesOf(region).points })),
       replicas: samples.replicas,
-      exposure: exposureSeriesOf(record, plan),
+      exposure,
+      ...(lateReplicas.length > 0 && { lateReplicas }),
     },
     servedBy: tallies.servedBy,
     staleGroups: spaceTimeTraces.staleGroups,

@@ -7,6 +7,7 @@ import type { Expectation } from "../expectation/expectation-schema.ts";
 import { type CheckedMetrics, verifyExpectation } from "../expectation/verify-expectation.ts";
 import { clockErrorMsOf, clockErrorOf } from "../measurements/clock-error.ts";
 import { functionChecks, jobChecks } from "../measurements/function-rows.ts";
+import { describeLateReplicas } from "../measurements/late-replicas.ts";
 import { isRecordedAt } from "../schema/run-plan.ts";
 import type { Omission } from "../script/stalls.ts";
 import { consistencyCheckOf } from "./consistency-check.ts";
@@ -26,6 +27,9 @@ export function expectationCheck(
     scheduling: schedulingFor(expectation, findings),
     slowFlushMs: hasSlowedDisk(expectation, findings) ? null : findings.slowFlushMs,
     clockErrorMs: clockErrorMsOf(expectation.metric, clockErrorOf(findings.record.replicas)),
+    // The journals of a sampled run cover only its simulated part.
+    explainExcess: (limit) =>
+      metrics.report.uncertainty ? null : describeLateReplicas(expectation, limit, { ...findings, ...metrics }),
     findUnstalled: (value) => findUnstalled(expectation, value, findings),
   });
 }
