@@ -4,7 +4,14 @@ import type { SeedRange } from "@kvorum/fault-search/corpus";
 import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { CliCommand, processesOption, scenarioTopologyOption, seedOption, seedsOption } from "../input/options.ts";
+import {
+  CliCommand,
+  collect,
+  processesOption,
+  scenarioTopologyOption,
+  seedOption,
+  seedsOption,
+} from "../input/options.ts";
 
 interface RunOptions extends OutputOptions {
   readonly out?: string;
@@ -16,6 +23,7 @@ interface RunOptions extends OutputOptions {
   readonly processes?: number;
   readonly history?: string;
   readonly strict?: boolean;
+  readonly set?: readonly string[];
 }
 
 export function createRunCommand(context: CliContext): Command {
@@ -33,6 +41,11 @@ export function createRunCommand(context: CliContext): Command {
       "use a running cluster instead of a new one: its directory, `compose`, or a JSON cluster file",
     )
     .addOption(scenarioTopologyOption())
+    .option(
+      "--set <path=value>",
+      "replace a setting, such as duration=30s, by the paths of sweep --vary; repeatable",
+      collect,
+    )
     .addOption(processesOption())
     .option("--history <file>", "write the clients' operation log (not a cluster's history) as JSON lines")
     .addOption(seedOption())
@@ -66,7 +79,8 @@ async function run(context: CliContext, names: readonly string[], options: RunOp
   const { findScenario } = await import("@kvorum/scenario/find");
   const files = names.map((name) => findScenario(context.directory, name));
   const topology = options.topology === undefined ? "" : ` --topology ${shellWord(options.topology)}`;
-  const commands = names.map((name) => `npx kvorum run ${shellWord(name)}${topology}`);
+  const settings = (options.set ?? []).map((assignment) => ` --set ${shellWord(assignment)}`).join("");
+  const commands = names.map((name) => `npx kvorum run ${shellWord(name)}${topology}${settings}`);
   if (options.seeds !== undefined) {
     const { runSeedsCommand } = await import("../scenario/seeds-command.ts");
     await runSeedsCommand(context, { ...options, seeds: options.seeds, files, commands });

@@ -23,7 +23,12 @@ import {
 } from "@kvorum/scenario";
 import { explainRefusal, runOnExistingCluster } from "@kvorum/scenario/isolation";
 import type { LoadedScenario } from "@kvorum/scenario/loading";
-import { requireCapabilities, signalledDatacenters, withMappingNotes } from "@kvorum/scenario/loading";
+import {
+  requireCapabilities,
+  requireMeasurable,
+  signalledDatacenters,
+  withMappingNotes,
+} from "@kvorum/scenario/loading";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { isPageWanted } from "../console/console-address.ts";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -76,11 +81,13 @@ export async function runLive(context: CliContext, run: ClockedRun, named: strin
   requireScale(run.loaded.scenario, 1);
   if (named !== undefined) {
     const record = mustFindCluster(context.directory, named);
-    const { primaryRegion } = await readClusterStatus(record).catch((thrown: unknown) => {
+    const { primaryRegion, datacenters } = await readClusterStatus(record).catch((thrown: unknown) => {
       throw explainRefusal(thrown);
     });
     const isWanEmulated = await hasEmulatedWan(record);
     await requireCapabilities({ record, primaryRegion, isWanEmulated }, run.loaded);
+    const learnerRegions = [...new Set(datacenters.filter(({ learner }) => learner).map(({ region }) => region))];
+    requireMeasurable(run.loaded, { topology: record.topology, learnerRegions });
     await using cluster = new LiveCluster(record);
     if (record.site.kind === "hosts" && !isWanEmulated) {
       run.onMessage?.(

@@ -1,7 +1,7 @@
 // Running a scenario file, as `kvorum demo` and `kvorum run` do it: on processes or on virtual time, then the report.
 
 import { dirname, join, relative, resolve } from "node:path";
-import { codeOf, shellWord } from "@kvorum/base";
+import { codeOf, KvorumError, shellWord } from "@kvorum/base";
 import { encodeHistoryEvent, type HistoryEvent } from "@kvorum/checker";
 import { loadTopology } from "@kvorum/cluster";
 import { mustFindCluster } from "@kvorum/launchers";
@@ -17,7 +17,14 @@ import {
   writeReport,
 } from "@kvorum/scenario";
 import { isBuiltIn, LIBRARY_DIRECTORY } from "@kvorum/scenario/find";
-import { type LoadedScenario, loadOnTopology, onTopology } from "@kvorum/scenario/loading";
+import {
+  type LoadedScenario,
+  loadOnTopology,
+  onTopology,
+  requireMeasurable,
+  withOverrides,
+} from "@kvorum/scenario/loading";
+import { isTopologyPath, parseSettings } from "@kvorum/scenario/settings";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { type ClockedRun, hasEmulatedWan, runLive, runOnSim } from "./run-on-clock.ts";
@@ -38,6 +45,8 @@ export interface ScenarioOptions extends OutputOptions {
   readonly processes?: number | undefined;
   /** Replaces the regions of a built-in scenario. */
   readonly topology?: string | undefined;
+  /** Settings to replace, each as PATH=VALUE. */
+  readonly set?: readonly string[] | undefined;
   /** File for the run's history, relative to the working directory. */
   readonly history?: string | undefined;
   /** The command that reproduces the run. */
@@ -110,12 +119,22 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
 /** A built-in scenario runs on the regions of its cluster. */
 async function loadForRun({ directory }: CliContext, options: ScenarioOptions): Promise<LoadedScenario> {
   const { file, on, cluster, topology } = options;
+  const settings = parseSettings(options.set ?? []);
   const loaded = await loadOnTopology(file, topology === undefined ? undefined : loadTopology(directory, topology), on);
-  if (cluster === undefined || !isBuiltIn(file)) {
-    return loaded;
+  if (cluster === undefined) {
+    const changed = withOverrides(loaded, settings);
+    requireMeasurable(changed);
+    return changed;
+  }
+  const fixed = Object.keys(settings).find(isTopologyPath);
+  if (fixed !== undefined) {
+    throw new KvorumError("invalid_argument", `--set cannot change ${fixed} of a running cluster: omit --cluster`);
+  }
+  if (!isBuiltIn(file)) {
+    return withOverrides(loaded, settings);
   }
   const record = mustFindCluster(directory, cluster);
-  return onTopology(loaded, record.topology, { isWanEmulated: await hasEmulatedWan(record) });
+  return withOverrides(onTopology(loaded, record.topology, { isWanEmulated: await hasEmulatedWan(record) }), settings);
 }
 
 /** A scenario may run on any clock, but is known to pass only on those it declares. */

@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 import { formatExactMs, KvorumError, shellWord } from "@kvorum/base";
 import { TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { findScenario, LIBRARY_DIRECTORY, libraryFiles } from "@kvorum/scenario/find";
-import { loadOnTopology, loadScenarioFile, shownPath } from "@kvorum/scenario/loading";
+import { loadOnTopology, loadScenarioFile, requireMeasurable, shownPath } from "@kvorum/scenario/loading";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { CommandReport } from "../frame/run-command.ts";
 import { loadTopologyOption } from "../frame/topology-option.ts";
@@ -46,7 +46,9 @@ export async function checkScenarios(
   const files = names.map((name) => findScenario(directory, name));
   const wrong: KvorumError[] = [];
   for (const file of files) {
-    await loadScenarioFile(file).catch((thrown: unknown) => wrong.push(KvorumError.from(thrown)));
+    await loadScenarioFile(file)
+      .then((loaded) => requireMeasurable(loaded))
+      .catch((thrown: unknown) => wrong.push(KvorumError.from(thrown)));
   }
   const problems = wrong.flatMap(({ message }) => message.split("\n"));
   if (problems.length > 0) {

@@ -7,7 +7,9 @@ import {
   type LoadedScenario,
   loadOnTopology,
   reloaded,
+  requireMeasurable,
   withMappingNotes,
+  withOverrides,
   withSettings,
 } from "@kvorum/scenario/loading";
 import type { Settings } from "@kvorum/scenario/settings";
@@ -25,6 +27,8 @@ export interface SeedTask {
   readonly seed: number;
   /** The command that reproduces the run. */
   readonly command: string;
+  /** Of --set. */
+  readonly overrides?: Settings;
   /** Of a point of a sweep. */
   readonly settings?: Settings;
 }
@@ -32,11 +36,15 @@ export interface SeedTask {
 const loaded = new Map<string, LoadedScenario>();
 
 inheritDivertedConsole();
-serveTasks(async ({ file, topology, seed, command, settings }: SeedTask) => {
+serveTasks(async ({ file, topology, seed, command, overrides, settings }: SeedTask) => {
   const known = loaded.get(file);
   const scenario = await (known === undefined ? loadOnTopology(file, topology) : reloaded(known, "sim"));
   loaded.set(file, scenario);
-  const point = settings === undefined ? scenario : withSettings(scenario, settings);
+  const point = settings === undefined ? withOverrides(scenario, overrides ?? {}) : withSettings(scenario, settings);
+  // A sweep has checked its points together.
+  if (overrides !== undefined) {
+    requireMeasurable(point);
+  }
   return withMappingNotes(await runSeed(point, seed, command), scenario);
 }, hasLoadedPackages);
 

@@ -23,6 +23,7 @@ import {
   writeReport,
 } from "@kvorum/scenario";
 import { loadOnTopology } from "@kvorum/scenario/loading";
+import { parseSettings } from "@kvorum/scenario/settings";
 import { describeRoundTrips } from "@kvorum/wan";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
@@ -38,6 +39,8 @@ export interface SeedsOptions extends OutputOptions {
   readonly commands: readonly string[];
   /** Replaces the regions of built-in scenarios. */
   readonly topology?: string | undefined;
+  /** Settings to replace, each as PATH=VALUE. */
+  readonly set?: readonly string[] | undefined;
   readonly seeds: SeedRange;
   readonly strict?: boolean;
   /** The report directory of one scenario, or the parent directory for several. */
@@ -68,9 +71,16 @@ export async function runSeedsCommand(context: CliContext, options: SeedsOptions
       }
     }
     const seeds = seedsFor(options.files.length, options.seeds);
+    const overrides = parseSettings(options.set ?? []);
     const tasks = options.files.flatMap((file, i) =>
       seeds.map(
-        (seed): SeedTask => ({ file, topology, seed, command: `${options.commands[i]} --on sim --seed ${seed}` }),
+        (seed): SeedTask => ({
+          file,
+          topology,
+          overrides,
+          seed,
+          command: `${options.commands[i]} --on sim --seed ${seed}`,
+        }),
       ),
     );
     const startedAtMs = performance.now();

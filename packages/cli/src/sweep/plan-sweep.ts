@@ -2,7 +2,7 @@
 
 import { KvorumError } from "@kvorum/base";
 import type { Report } from "@kvorum/scenario";
-import { type LoadedScenario, withSettings } from "@kvorum/scenario/loading";
+import { type LoadedScenario, requireMeasurableAtSome, withSettings } from "@kvorum/scenario/loading";
 import {
   mustFindSetting,
   PLACEMENT_PATH,
@@ -50,9 +50,10 @@ export async function planSweep(
   if (find !== undefined) {
     const { path, text, isInteger } = parseAssignment(loaded, find);
     const range = parseRange(text, { isInteger });
-    for (const value of spreadOver(range, 3)) {
-      withSettings(loaded, { [path]: value });
-    }
+    requireMeasurableAtSome(
+      loaded,
+      spreadOver(range, 3).map((value) => withSettings(loaded, { [path]: value })),
+    );
     return { kind: "find", path, range };
   }
   const candidates = placement === true ? candidatesOf(loaded).join(",") : placement;
@@ -67,9 +68,10 @@ export async function planSweep(
     (before, { path, values }) => before.flatMap((point) => values.map((value) => ({ ...point, [path]: value }))),
     [{}],
   );
-  for (const point of points) {
-    withSettings(loaded, point);
-  }
+  requireMeasurableAtSome(
+    loaded,
+    points.map((point) => withSettings(loaded, point)),
+  );
   return { kind: "grid", settings, points };
 }
 

@@ -23,7 +23,7 @@ interface PointRunnerOptions {
   readonly interruption: Interruption;
 }
 
-type PointTask = Required<SeedTask>;
+type PointTask = Required<Omit<SeedTask, "overrides">>;
 
 export class PointRunner implements AsyncDisposable {
   /** In the order of completion. */

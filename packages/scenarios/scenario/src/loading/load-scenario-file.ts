@@ -14,12 +14,19 @@ import {
   type Topology,
 } from "@kvorum/wan";
 import { RAMP_FILE_BYTES_MAX } from "../limits.ts";
-import { hasRampFile, type PlayedScenario, scenarioFromInput, scenarioFromYaml } from "../run/load-scenario.ts";
+import {
+  hasRampFile,
+  NO_PLAY,
+  type PlayedScenario,
+  scenarioFromInput,
+  scenarioFromYaml,
+} from "../run/load-scenario.ts";
 import type { RateTable, ReadRateTable } from "../schema/ramp-files.ts";
 import { findRegionProblems, withClientsOf } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import type { Play } from "../script/stage.ts";
 import { applySettings } from "../settings/apply-settings.ts";
+import { isTopologyPath, mustFindSetting } from "../settings/setting-paths.ts";
 import type { Settings } from "../settings/setting-values.ts";
 import { isBuiltIn, libraryNames, MODULE_SUFFIXES } from "./find-scenario.ts";
 import { importScript } from "./import-script.ts";
@@ -36,6 +43,8 @@ export interface LoadedScenario {
   readonly input: unknown;
   /** A scripted scenario's own steps besides its workloads; null for YAML. */
   readonly play: Play | null;
+  /** Whether the script has given a play, which may open clients anywhere and inject faults. */
+  readonly hasOwnSteps?: boolean;
   /** Every region and place that the scenario names exists in it. */
   readonly topology: Topology;
   /** The file as it was read: a pipe cannot be read again. */
@@ -87,6 +96,24 @@ export function withSettings(loaded: LoadedScenario, settings: Settings): Loaded
   const { input, topology, play, readTable } = loaded;
   const source = { input, topology, isPlayed: play !== null, readTable };
   return { ...loaded, ...applySettings(source, settings, (name) => loadTopologySetting(loaded.file, name)) };
+}
+
+/**
+ * For `run --set`. Unlike a point of a sweep, the run keeps the checks that a mapping added, unless its links change.
+ * @throws KvorumError invalid_argument — as withSettings
+ */
+export function withOverrides(loaded: LoadedScenario, settings: Settings): LoadedScenario {
+  const paths = Object.keys(settings);
+  if (paths.length === 0) {
+    return loaded;
+  }
+  for (const path of paths) {
+    mustFindSetting({ ...loaded, isPlayed: loaded.play !== null }, path);
+  }
+  const changed = withSettings(loaded, settings);
+  const { expectations } = changed.scenario;
+  const added = paths.some(isTopologyPath) ? [] : loaded.scenario.expectations.slice(expectations.length);
+  return { ...changed, scenario: { ...changed.scenario, expectations: [...expectations, ...added] } };
 }
 
 /** A setting comes from the command line, so it is relative to the working directory. A file beside the scenario is found too. */
@@ -178,7 +205,16 @@ async function loadModule(file: string, mode: Cluster["mode"], readTable: ReadRa
   if (problem !== undefined) {
     throw new KvorumError("invalid_config", `${shownPath(file)}: ${problem.path.join(".")}: ${problem.message}`);
   }
-  return { file, scenario, input, play, topology, text: readTextFile(file, shownPath(file)), readTable };
+  return {
+    file,
+    scenario,
+    input,
+    play,
+    hasOwnSteps: played.play !== NO_PLAY,
+    topology,
+    text: readTextFile(file, shownPath(file)),
+    readTable,
+  };
 }
 
 /** What the play of a script's file throws becomes a failed check. A program that passes its own play to the runner gets the exception. */

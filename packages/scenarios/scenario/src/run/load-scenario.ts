@@ -37,6 +37,8 @@ export interface PlayedScenario {
   readonly play: (stage: Stage) => Promise<void>;
 }
 
+export const NO_PLAY: PlayedScenario["play"] = () => Promise.resolve();
+
 /** A workload whose function gets the application. */
 export type ScriptWorkload<App, Workload = NonNullable<ScenarioInput["workloads"]>[number]> = Workload extends {
   readonly kind: "function";
@@ -83,7 +85,7 @@ export function defineScenario<App = unknown>(
   play?: (stage: Stage<ScriptApp<App>>) => Promise<void>,
 ): PlayedScenario;
 export function defineScenario(input: ScenarioInput, play?: PlayedScenario["play"]): PlayedScenario {
-  const script = { input, play: play ?? (() => Promise.resolve()) };
+  const script = { input, play: play ?? NO_PLAY };
   if (!hasRampFile(input)) {
     return { scenario: scenarioFromInput(input), ...script };
   }

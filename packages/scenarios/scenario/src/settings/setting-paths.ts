@@ -66,6 +66,10 @@ export function mustFindSetting({ input, topology }: ScenarioSource, path: strin
   return { targets: matches.map((name) => name.split(".")), isInteger: matches.some((name) => known.get(name)) };
 }
 
+export function isTopologyPath(path: string): boolean {
+  return path.split(".")[0] === "topology";
+}
+
 function requireLink(topology: Topology, path: string): void {
   const [, a = "", b = "", field = ""] = LINK_PATH.exec(path) ?? [];
   const places = [...clientRegionsOf(topology), ...datacentersOf(topology)];

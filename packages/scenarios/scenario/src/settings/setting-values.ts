@@ -38,6 +38,18 @@ export function parseRange(text: string, { isInteger }: { readonly isInteger: bo
   return { low, high, kind: typeof ends[0] === "string" ? "duration" : isInteger ? "integer" : "number" };
 }
 
+/** The last value of a path counts. @throws KvorumError invalid_argument — a text is not `PATH=VALUE` */
+export function parseSettings(assignments: readonly string[]): Settings {
+  const entries = assignments.map((assignment) => {
+    const [path = "", value = ""] = assignment.split(/=(.*)/s).map((part) => part.trim());
+    if (path === "" || value === "") {
+      throw new KvorumError("invalid_argument", `--set takes PATH=VALUE, such as duration=30s, found "${assignment}"`);
+    }
+    return [path, parseValue(value)];
+  });
+  return Object.fromEntries(entries);
+}
+
 /** The position of a number or a duration on an axis; null for any other value. */
 export function magnitudeOf(value: SettingValue): number | null {
   return typeof value === "number" ? value : typeof value === "string" ? (findDurationMs(value) ?? null) : null;
