@@ -1,10 +1,11 @@
 # The topology `deploy` in containers, with real-world latencies between its regions. Printed by `kvorum compose`.
 # Needs Docker Compose 2.20 or newer. See docs/guides/containers.md.
 #
-#   docker compose up --build                          starts, and prints the addresses and the console's URL
+#   docker compose up                                  builds, starts, and prints the addresses and the console's URL
 #   docker compose run --rm scenario replication-lag   measures from inside, report in ./reports
+#   docker compose logs us-east4-a                     shows the log of a datacenter
 #   docker compose down -v                             stops, and removes the data
-#   docker compose up -d --build --wait single         one region, one datacenter, no WAN
+#   docker compose up -d --wait single                 one region, one datacenter, no WAN
 #
 # Each datacenter's name is its hostname, with ports 7400 (gRPC) and 8400 (HTTP). On this machine's loopback they count up
 # from 7410 and 8410 in the first region, from 7420 and 8420 in the second, and so on.
@@ -24,6 +25,7 @@ x-container: &container
 x-datacenter: &datacenter
   <<: *container
   pull_policy: never
+x-healthcheck: &healthcheck { test: [CMD, bash, /app/deploy/docker/healthcheck.sh], timeout: 5s, start_period: 60s, retries: 3 }
 x-build: &build
   context: .
   dockerfile: deploy/docker/Dockerfile
@@ -54,13 +56,14 @@ services:
   us-east4-a:
     <<: *container
     build: *build
+    pull_policy: build
     profiles: [deploy]
     attach: false
     environment: { <<: *environment, KVORUM_DATACENTER: us-east4-a }
     networks: [us-east4, wan]
     volumes: [{ type: volume, source: us-east4-a, target: /data }]
     ports: ["127.0.0.1:7410:7400", "127.0.0.1:8410:8400"]
-    healthcheck: { interval: 5000ms }
+    healthcheck: { <<: *healthcheck, interval: 5000ms }
   us-east4-b:
     <<: *datacenter
     profiles: [deploy]
@@ -69,7 +72,7 @@ services:
     networks: [us-east4, wan]
     volumes: [{ type: volume, source: us-east4-b, target: /data }]
     ports: ["127.0.0.1:7411:7400", "127.0.0.1:8411:8400"]
-    healthcheck: { interval: 5714ms }
+    healthcheck: { <<: *healthcheck, interval: 5714ms }
   us-east4-c:
     <<: *datacenter
     profiles: [deploy]
@@ -78,7 +81,7 @@ services:
     networks: [us-east4, wan]
     volumes: [{ type: volume, source: us-east4-c, target: /data }]
     ports: ["127.0.0.1:7412:7400", "127.0.0.1:8412:8400"]
-    healthcheck: { interval: 6429ms }
+    healthcheck: { <<: *healthcheck, interval: 6429ms }
   europe-west3-a:
     <<: *datacenter
     profiles: [deploy]
@@ -87,7 +90,7 @@ services:
     networks: [europe-west3, wan]
     volumes: [{ type: volume, source: europe-west3-a, target: /data }]
     ports: ["127.0.0.1:7420:7400", "127.0.0.1:8420:8400"]
-    healthcheck: { interval: 7143ms }
+    healthcheck: { <<: *healthcheck, interval: 7143ms }
   europe-west3-b:
     <<: *datacenter
     profiles: [deploy]
@@ -96,7 +99,7 @@ services:
     networks: [europe-west3, wan]
     volumes: [{ type: volume, source: europe-west3-b, target: /data }]
     ports: ["127.0.0.1:7421:7400", "127.0.0.1:8421:8400"]
-    healthcheck: { interval: 7857ms }
+    healthcheck: { <<: *healthcheck, interval: 7857ms }
   asia-southeast1-a:
     <<: *datacenter
     profiles: [deploy]
@@ -105,7 +108,7 @@ services:
     networks: [asia-southeast1, wan]
     volumes: [{ type: volume, source: asia-southeast1-a, target: /data }]
     ports: ["127.0.0.1:7430:7400", "127.0.0.1:8430:8400"]
-    healthcheck: { interval: 8571ms }
+    healthcheck: { <<: *healthcheck, interval: 8571ms }
   asia-southeast1-b:
     <<: *datacenter
     profiles: [deploy]
@@ -114,10 +117,10 @@ services:
     networks: [asia-southeast1, wan]
     volumes: [{ type: volume, source: asia-southeast1-b, target: /data }]
     ports: ["127.0.0.1:7431:7400", "127.0.0.1:8431:8400"]
-    healthcheck: { interval: 9286ms }
+    healthcheck: { <<: *healthcheck, interval: 9286ms }
 
   # Prints the addresses once every region serves, and serves the console. It has no access to the Docker engine.
-  # The datacenters' logs are not attached; `docker compose logs` shows them.
+  # The datacenters are not attached, so Compose shows their logs only if they are named.
   kvorum-console:
     <<: *datacenter
     profiles: [deploy]
@@ -138,6 +141,7 @@ services:
       KVORUM_ACCESS_TOKEN: ${KVORUM_ACCESS_TOKEN:-development-only}
       KVORUM_PUBLISHED_PORTS: *published
       KVORUM_LAG_COMMAND: docker compose run --rm scenario replication-lag
+      KVORUM_LOGS_COMMAND: docker compose logs
     tmpfs: [/tmp, /data]
     networks: [wan]
     ports: ["127.0.0.1:7409:7409"]
@@ -146,6 +150,7 @@ services:
   single:
     <<: *container
     build: *build
+    pull_policy: build
     profiles: [single]
     environment:
       KVORUM_CLUSTER: single
@@ -214,4 +219,4 @@ volumes:
   asia-southeast1-a:
   asia-southeast1-b:
   single:
-# Checksum, by which `kvorum compose up` knows that it may replace this file: fe82f3e0
+# Checksum, by which `kvorum compose up` knows that it may replace this file: 076e4ac7

@@ -120,4 +120,6 @@ export const COMPOSE_START = {
   timeoutMs: 180_000,
   /** Covers a first election. */
   leaderTimeoutMs: 30_000,
+  /** How much of the output of Compose is kept for a failure. A first start prints about 200 lines. */
+  outputLinesMax: 1_000,
 } as const;

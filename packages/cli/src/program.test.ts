@@ -31,6 +31,8 @@ test("program: has the specified commands", () => {
     "demo",
     "compose",
     "compose up",
+    "compose ps",
+    "compose logs",
     "compose down",
     "dev",
     "up",

@@ -13,6 +13,7 @@ import {
   mappedTargetOf,
   mustFindCluster,
   nameOfCluster,
+  readConsoleState,
   readSituation,
   speaksTls,
 } from "@kvorum/launchers";
@@ -62,8 +63,13 @@ async function status(context: CliContext, options: StatusOptions): Promise<Comm
     return { region, target, url: urlOf(target, region) };
   });
   const rows = targets.map(({ region, url }) => [region, url, kvConnect[region]?.url ?? ""]);
+  const consoleUrl = await findConsoleUrl(record);
   // `kvorum up` prints these URLs, and Compose does not.
-  const notes = [isCompose ? eventualNote(record, kvConnect) : "", needsMapping ? MAPPING_NOTE : ""].join("");
+  const notes = [
+    isCompose ? eventualNote(record, kvConnect) : "",
+    needsMapping ? MAPPING_NOTE : "",
+    consoleUrl === null ? "" : `console ${consoleUrl}\n`,
+  ].join("");
   const { paint } = context;
   const addresses = record.datacenters.map((node) => [
     node.datacenter,
@@ -73,6 +79,7 @@ async function status(context: CliContext, options: StatusOptions): Promise<Comm
     document: {
       ...statusDocument(situation),
       accessToken: record.accessToken,
+      ...(isCompose && { console: consoleUrl }),
       kvConnect,
       openKv: Object.fromEntries(targets.map(({ region, target }) => [region, target])),
       urls: Object.fromEntries(targets.map(({ region, url }) => [region, url])),
@@ -94,6 +101,12 @@ async function runWatch(context: CliContext, options: StatusOptions): Promise<vo
     });
     return null;
   });
+}
+
+/** The URL of a Compose cluster's console changes whenever its container starts. The status does not depend on the engine. */
+async function findConsoleUrl({ site }: ClusterRecord): Promise<string | null> {
+  const state = site instanceof ComposeSite ? await readConsoleState(site.project.project).catch(() => null) : null;
+  return state?.kind === "serving" ? state.url : null;
 }
 
 /** A client finds all datacenters from any one that responds. */

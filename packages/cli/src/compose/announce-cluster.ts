@@ -2,7 +2,7 @@
 import { writeFile } from "node:fs/promises";
 import { type ClusterRecord, CONSOLE_URL_FILE, type DatacenterRecord } from "@kvorum/launchers";
 import type { CliContext } from "../frame/cli-context.ts";
-import { awaitRegions, describeReadyCluster, LAG_COMMAND } from "./ready-block.ts";
+import { awaitRegions, describeReadyCluster, LAG_COMMAND, LOGS_COMMAND } from "./ready-block.ts";
 
 /** Returns once the block is printed and the container is healthy. */
 export async function announceCluster(
@@ -10,16 +10,17 @@ export async function announceCluster(
   record: ClusterRecord,
   { url, signal }: { readonly url: string; readonly signal: AbortSignal },
 ): Promise<void> {
+  const logsCommand = process.env.KVORUM_LOGS_COMMAND ?? LOGS_COMMAND;
   let reported = "";
   const serving = await awaitRegions(record, signal, (missing) => {
     const names = missing.map(({ datacenter }) => datacenter).join(" ");
     if (names !== reported) {
       reported = names;
-      stdout.write(`Still waiting for ${names}. For the cause, see: docker compose logs ${names}\n`);
+      stdout.write(`Still waiting for ${names}. For the cause, see: ${logsCommand} ${names}\n`);
     }
   });
   const lagCommand = process.env.KVORUM_LAG_COMMAND ?? LAG_COMMAND;
-  const ready = { record, serving: serving.map(onHost), consoleUrl: url, lagCommand };
+  const ready = { record, serving: serving.map(onHost), consoleUrl: url, lagCommand, logsCommand };
   stdout.write((await describeReadyCluster(ready, paint)).text);
   await writeFile(CONSOLE_URL_FILE, url);
 }

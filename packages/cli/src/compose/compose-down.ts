@@ -1,8 +1,16 @@
 // kvorum compose down: removes this directory's containers of kvorum, and on request their data.
 import { counted } from "@kvorum/base";
-import { readComposeDirectory, removeContainers, removeVolumes, requireEngine } from "@kvorum/launchers";
+import {
+  isSamePath,
+  readComposeDirectory,
+  readDirectoryClusters,
+  removeContainers,
+  removeVolumes,
+  requireEngine,
+} from "@kvorum/launchers";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { CommandReport } from "../frame/run-command.ts";
+import { noContainersText } from "./compose-ps.ts";
 import { regionsOf, uncertainVolumesText } from "./other-regions.ts";
 
 export async function composeDown(
@@ -10,15 +18,16 @@ export async function composeDown(
   { volumes: deletesData = false }: { readonly volumes?: boolean },
 ): Promise<CommandReport> {
   requireEngine(context.directory);
-  const directory = readComposeDirectory(context.directory);
+  const directory = readDirectoryClusters(readComposeDirectory(context.directory));
   const { containers, clusters } = directory;
   await removeContainers(directory);
   const deleted = deletesData ? await removeVolumes(directory) : [];
   const withData = clusters.filter(({ volumes }) => volumes.length > 0);
+  const origin = isSamePath(directory.path, context.directory) ? "" : ` of ${directory.path}`;
   const lines = [
     containers.length === 0
-      ? `kvorum has no containers in ${directory.path}`
-      : `removed ${counted(containers.length, "container")}`,
+      ? noContainersText(directory)
+      : `removed ${counted(containers.length, "container")}${origin}`,
     ...withData.map(
       ({ topology, project }) =>
         `${deletesData ? "deleted" : "kept"} the data of ${regionsOf(topology)} in the Compose project ${project}`,
@@ -28,7 +37,13 @@ export async function composeDown(
   ];
   const kept = deletesData ? [] : withData.flatMap(({ volumes }) => volumes);
   return {
-    document: { ok: true, containers: containers.map(({ name }) => name), deletedVolumes: deleted, keptVolumes: kept },
+    document: {
+      ok: true,
+      directory: directory.path,
+      containers: containers.map(({ name }) => name),
+      deletedVolumes: deleted,
+      keptVolumes: kept,
+    },
     text: `${lines.join("\n")}\n`,
   };
 }

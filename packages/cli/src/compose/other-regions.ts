@@ -1,16 +1,18 @@
 // What to tell a user who asks for a Compose cluster in a directory that has one of other regions. Each set of datacenters has its own
 // volumes, so the new cluster would be empty, and it would need the ports of the old one.
+import { dirname, join } from "node:path";
 import { formatList, shellWord } from "@kvorum/base";
 import {
-  type ComposeDirectory,
+  COMPOSE_FILE_NAME,
+  COMPOSE_UP,
   type DirectoryCluster,
+  type DirectoryClusters,
   digestOf,
+  type Members,
   type PrintedFile,
   topologyOptionOf,
 } from "@kvorum/launchers";
 import type { Topology } from "@kvorum/wan";
-
-export const COMPOSE_UP = "npx kvorum compose up";
 
 export interface WantedCluster {
   readonly topology: Topology;
@@ -28,7 +30,7 @@ export interface OtherRegions {
 }
 
 /** Null if the wanted cluster can start. */
-export function findOtherRegions({ clusters }: ComposeDirectory, wanted: WantedCluster): OtherRegions | null {
+export function findOtherRegions({ clusters, path }: DirectoryClusters, wanted: WantedCluster): OtherRegions | null {
   const others = clusters.filter(({ topology }) => digestOf(topology) !== digestOf(wanted.topology));
   const isNew = others.length === clusters.length;
   const started = others.find(({ containers }) => containers.length > 0);
@@ -40,7 +42,7 @@ export function findOtherRegions({ clusters }: ComposeDirectory, wanted: WantedC
   const asked = regionsOf(wanted.topology);
   const state = started === undefined ? "It is down, and its volumes have its data." : "Its containers still exist.";
   const difference = found === asked ? "with other datacenters than the new one" : `and the new one is of ${asked}`;
-  const message = `this directory already has a cluster of ${found}, ${difference}. ${state} A cluster's data does not move by itself.`;
+  const message = `${path} already has a cluster of ${found}, ${difference}. ${state} A cluster's data does not move by itself.`;
   const resume = resumeCommandOf(other, wanted);
   const down = started === undefined ? [] : ["npx kvorum compose down"];
   const { file } = wanted;
@@ -72,7 +74,7 @@ export function findOtherRegions({ clusters }: ComposeDirectory, wanted: WantedC
 }
 
 /** Null if there are none. */
-export function uncertainVolumesText({ uncertainVolumes }: ComposeDirectory): string | null {
+export function uncertainVolumesText({ uncertainVolumes }: DirectoryClusters): string | null {
   return uncertainVolumes.length === 0
     ? null
     : `these volumes may have the data of a cluster from another topology file, and are left as they are: ${formatList(uncertainVolumes)}`;
@@ -80,10 +82,12 @@ export function uncertainVolumesText({ uncertainVolumes }: ComposeDirectory): st
 
 /** For a file that `kvorum compose up` must not replace. */
 export function moveAwayCommandOf({ path }: PrintedFile): string {
-  return `mv ${shellWord(path)} ${shellWord(`${path}.old`)}`;
+  // Without a file there, the next `up` would write one in the current directory.
+  const mark = dirname(path) === "." ? "" : ` && touch ${shellWord(join(dirname(path), COMPOSE_FILE_NAME))}`;
+  return `mv ${shellWord(path)} ${shellWord(`${path}.old`)}${mark}`;
 }
 
-export function regionsOf({ regions }: Topology): string {
+export function regionsOf({ regions }: Members): string {
   return regions.map(({ region }) => region).join();
 }
 

@@ -18,6 +18,7 @@ import type { Paint } from "../output/paint.ts";
 import { formatTable } from "../output/table.ts";
 
 export const LAG_COMMAND = "npx kvorum run replication-lag --cluster compose";
+export const LOGS_COMMAND = "npx kvorum compose logs";
 
 const COLUMNS: readonly Column[] = ["region", "place", "openKv", "KV Connect"].map((title) => ({
   title,
@@ -30,6 +31,8 @@ export interface ReadyCluster {
   readonly serving: readonly DatacenterRecord[];
   readonly consoleUrl: string | null;
   readonly lagCommand: string;
+  /** Takes the names of services. */
+  readonly logsCommand: string;
 }
 
 type Data =
@@ -66,7 +69,7 @@ export async function awaitRegions(
 }
 
 export async function describeReadyCluster(ready: ReadyCluster, paint: Paint): Promise<CommandReport> {
-  const { record, serving, consoleUrl, lagCommand } = ready;
+  const { record, serving, consoleUrl, lagCommand, logsCommand } = ready;
   const data = await readData(record);
   const regions = record.topology.regions.flatMap(({ region }) =>
     serving
@@ -84,7 +87,7 @@ export async function describeReadyCluster(ready: ReadyCluster, paint: Paint): P
     ),
     ...(down.length === 0
       ? []
-      : [paint.warning(`Not serving yet: ${down.join(", ")}. If that lasts, see docker compose logs.`)]),
+      : [paint.warning(`Not serving yet: ${down.join(", ")}. If that lasts, see: ${logsCommand} ${down.join(" ")}`)]),
     "",
     formatTable(COLUMNS, rows, paint),
     `data         ${dataText(data)}`,

@@ -1,13 +1,12 @@
 // Finds a command's target cluster: the one named with --cluster, else the newest running one that was started in this
 // directory or a parent.
 
-import { existsSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { findStats } from "@kvorum/runtime/files";
 import { COMPOSE_CLUSTER, readComposeCluster } from "./compose/compose-cluster.ts";
-import { COMPOSE_FILE_NAME } from "./compose/compose-file.ts";
-import { hasComposeCluster } from "./compose/started-project.ts";
+import { hasComposeCluster, hasComposeFile } from "./compose/compose-directory.ts";
+import { COMPOSE_UP } from "./compose/compose-file.ts";
 import { readHostCluster } from "./hosts/host-cluster.ts";
 import type { ClusterRecord } from "./live/cluster-record.ts";
 import { isClusterAlive, isStopping } from "./processes/cluster-processes.ts";
@@ -39,8 +38,9 @@ export function mustFindCluster(startDirectory: string, named: string | undefine
     );
   }
   if (newest === undefined) {
-    const hasFile = existsSync(join(startDirectory, COMPOSE_FILE_NAME));
-    const start = hasFile ? "to start its Compose cluster: npx kvorum compose up" : "to start one: kvorum up --detach";
+    const start = hasComposeFile(startDirectory)
+      ? `to start its Compose cluster: ${COMPOSE_UP}`
+      : "to start one: kvorum up --detach";
     throw new KvorumError(
       "cluster_not_found",
       `no running cluster was started in ${startDirectory} or in a parent directory`,

@@ -1,31 +1,43 @@
+export { canonicalPathOf, isSamePath } from "./compose/canonical-path.ts";
 export { COMPOSE_CLUSTER, findComposeLeftover, readComposeCluster } from "./compose/compose-cluster.ts";
 export {
   type ComposeDirectory,
-  type DirectoryCluster,
+  hasComposeCluster,
+  mustResolve,
   readComposeDirectory,
-  topologyOptionOf,
 } from "./compose/compose-directory.ts";
 export { removeContainers, removeVolumes } from "./compose/compose-down.ts";
 export {
   COMPOSE_FILE_NAME,
+  COMPOSE_UP,
   CONSOLE_SERVICE,
   CONSOLE_URL_FILE,
   composeFileOf,
   digestOf,
+  type Members,
   PORT_OFFSET_MAX,
 } from "./compose/compose-file.ts";
 export { attachmentsOf, ComposeSite, EMPTY_DATA } from "./compose/compose-site.ts";
 export { advertisesOtherAddresses, mappedTargetOf } from "./compose/compose-targets.ts";
 export {
   type ComposeStart,
+  mustFindCompose,
   readConsoleState,
   requireEngine,
   requireFreePorts,
   requireOwnProject,
   startContainers,
+  startFileOf,
 } from "./compose/compose-up.ts";
-export { findOwnFile, type PrintedFile } from "./compose/printed-file.ts";
-export { hasComposeCluster } from "./compose/started-project.ts";
+export {
+  type DirectoryCluster,
+  type DirectoryClusters,
+  readDirectoryClusters,
+  topologyOptionOf,
+} from "./compose/directory-clusters.ts";
+export { streamProgram } from "./compose/docker.ts";
+export type { Container } from "./compose/engine-containers.ts";
+export { findPrintedFile, type PrintedFile } from "./compose/printed-file.ts";
 export { addDatacenter, removeDatacenter } from "./datacenter-commands.ts";
 export { LiveOperator } from "./failover/live-operator.ts";
 export { findRunningClusters, findStartedClusters, mustFindCluster } from "./find-cluster.ts";

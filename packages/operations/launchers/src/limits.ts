@@ -71,7 +71,7 @@ export const HEALTH_TIMEOUT_MS = 1_000;
 export const FREEZE_ATTEMPTS_MAX = 3;
 /** A command that did not ask for containers must not hang with their engine. */
 export const ENGINE_LOOKUP_TIMEOUT_MS = 15_000;
-/** The order of a cluster's regions is recovered from its volumes by trying each. Seven regions have 5,040 orders. */
+/** The order of a cluster's regions is recovered from the volumes of 0.9.0 or earlier by trying each. Seven regions have 5,040 orders. */
 export const ORDERED_REGIONS_MAX = 7;
 /** A starting cluster whose copies disagree for this long, in ms, needs an operator: longer than a voter waits for its peers. */
 export const COPY_PROBLEM_CONFIRMED_MS = 3_000;

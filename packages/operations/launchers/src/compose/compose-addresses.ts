@@ -1,12 +1,12 @@
 // The addresses of a project's datacenters, verified against the engine. Commands reach nodes by their ports, and containers by their
 // project. Both must be those of this directory, or a command would change the cluster of another checkout.
-import { existsSync, realpathSync } from "node:fs";
-import { sep } from "node:path";
+import { existsSync } from "node:fs";
 import { KvorumError } from "@kvorum/base";
 import { datacentersOf } from "@kvorum/wan";
 import type { DatacenterRecord } from "../live/cluster-record.ts";
-import { CONTAINER_PORTS, PORT_OFFSET_MAX } from "./compose-file.ts";
-import { type ComposeModel, startCommandOf, topologyOf } from "./compose-model.ts";
+import type { ComposeDirectory } from "./compose-directory.ts";
+import { COMPOSE_UP, CONTAINER_PORTS, PORT_OFFSET_MAX } from "./compose-file.ts";
+import { type ComposeModel, topologyOf } from "./compose-model.ts";
 import type { Container, PublishedPort } from "./engine-containers.ts";
 
 export type Address = Pick<DatacenterRecord, "host" | "grpcPort" | "httpPort">;
@@ -26,14 +26,13 @@ export const PORT_OFFSETS: readonly number[] = Array.from(
  */
 export function findAddresses(
   model: ComposeModel,
-  containers: readonly Container[],
-  startDirectory: string,
+  directory: Pick<ComposeDirectory, "containers" | "foreign">,
 ): ReadonlyMap<string, Address> {
   const datacenters: readonly string[] = datacentersOf(topologyOf(model.environment.KVORUM_TOPOLOGY));
-  const directories = [startDirectory, model.directory].map(realPathOf);
+  const containers = [...directory.containers, ...directory.foreign];
   const own = containers.filter(({ project, service }) => project === model.project && datacenters.includes(service));
   for (const container of own) {
-    requireOwnContainer(container, { model, directories, containers });
+    requireOwnContainer(container, directory.foreign);
   }
   const others = containers.filter((container) => !own.includes(container));
   return new Map(
@@ -47,15 +46,8 @@ export function findAddresses(
   );
 }
 
-interface Surroundings {
-  readonly model: ComposeModel;
-  /** The current directory, and that of the Compose file. */
-  readonly directories: readonly string[];
-  readonly containers: readonly Container[];
-}
-
 /** Compose gives two directories of the same name the same project, and a service of the application may have a datacenter's name. */
-function requireOwnContainer(container: Container, { model, directories, containers }: Surroundings): void {
+function requireOwnContainer(container: Container, foreign: readonly Container[]): void {
   const { name, project, directory, isDatacenter } = container;
   if (!isDatacenter) {
     throw new KvorumError(
@@ -66,15 +58,13 @@ function requireOwnContainer(container: Container, { model, directories, contain
       },
     );
   }
-  // A directory that is gone was renamed, or is that of the engine's host.
-  const isHere = !existsSync(directory) || directories.some((here) => isNested(here, realPathOf(directory)));
-  if (!isHere && !model.isFallback) {
+  if (foreign.includes(container)) {
     throw new KvorumError(
       "cluster_not_found",
       `the Compose project ${project} was started in another directory, ${directory}`,
       {
         remedy: `to use that cluster, run the command there
-to start another one here, set COMPOSE_PROJECT_NAME in .env, and ${movePortsAdvice(containers)}`,
+to start another one here, set COMPOSE_PROJECT_NAME in .env, and ${movePortsAdvice(foreign)}`,
       },
     );
   }
@@ -110,18 +100,18 @@ function mustFindPort(
     throw new KvorumError(
       "cluster_not_found",
       `${datacenter} of the Compose project ${model.project} is not running, and its port ${port.published} belongs to container ${holder.name}${origin}`,
-      { remedy: takenPortAdvice(holder, others, model) },
+      { remedy: takenPortAdvice(holder, others) },
     );
   }
   return port;
 }
 
-function takenPortAdvice(holder: Container, others: readonly Container[], { command }: ComposeModel): string {
+function takenPortAdvice(holder: Container, others: readonly Container[]): string {
   const { project, directory, isDatacenter } = holder;
   const cluster = others.filter((it) => it.project === project && it.isDatacenter && it.ports.length > 0);
   const isOfCluster = isDatacenter && project !== "";
   const names = (isOfCluster ? cluster : [holder]).map(({ name }) => name).join(" ");
-  const startNew = `docker stop ${names}, or ${movePortsAdvice(others)}\nthen: ${startCommandOf(command)}`;
+  const startNew = `docker stop ${names}, or ${movePortsAdvice(others)}\nthen: ${COMPOSE_UP}`;
   return isOfCluster && !existsSync(directory)
     ? `if that is this directory's former name, keep the cluster and its data: set COMPOSE_PROJECT_NAME=${project} in .env\nelse: ${startNew}`
     : startNew;
@@ -131,13 +121,4 @@ function movePortsAdvice(containers: readonly Container[]): string {
   const ports = containers.flatMap((it) => it.ports.map(({ published }) => published - CONTAINER_PORTS.grpcPort));
   const free = PORT_OFFSETS.find((offset) => ports.every((port) => port < offset || port >= offset + PORT_OFFSET_STEP));
   return `print this directory's file again, with the same --topology and ${free === undefined ? "another --port-offset" : `--port-offset ${free}`}`;
-}
-
-/** Whether one of the directories is the other, or contains it. */
-function isNested(a: string, b: string): boolean {
-  return `${a}${sep}`.startsWith(`${b}${sep}`) || `${b}${sep}`.startsWith(`${a}${sep}`);
-}
-
-export function realPathOf(path: string): string {
-  return existsSync(path) ? realpathSync(path) : path;
 }

@@ -7,12 +7,12 @@ import type { Topology } from "@kvorum/wan";
 import type { ClusterRecord } from "../live/cluster-record.ts";
 import { type Address, findAddresses } from "./compose-addresses.ts";
 import { hasContainers } from "./compose-containers.ts";
-import { CONTAINER_PORTS, wanNetworkOf } from "./compose-file.ts";
-import { findComposeModel, topologyOf } from "./compose-model.ts";
+import { type ComposeDirectory, mustResolve, REPOSITORY_FILE, readComposeDirectory } from "./compose-directory.ts";
+import { CONTAINER_PORTS, portOffsetsOf, wanNetworkOf } from "./compose-file.ts";
+import { type ComposeModel, readFileModel, topologyOf, unlessRefused } from "./compose-model.ts";
 import { ComposeSite } from "./compose-site.ts";
 import { hasEngine } from "./docker.ts";
-import { listContainers } from "./engine-containers.ts";
-import { chooseComposeModel } from "./started-project.ts";
+import { type Container, listContainers, type PublishedPort } from "./engine-containers.ts";
 
 /** Its name for `--cluster`. */
 export const COMPOSE_CLUSTER = "compose";
@@ -21,7 +21,6 @@ const ACCESS_TOKEN_DEFAULT = "development-only";
 
 interface ComposeLayout {
   readonly project: string;
-  readonly command: string;
   readonly accessToken: string | undefined;
   readonly topology: Topology;
   readonly addressOf: (datacenter: string) => Address;
@@ -29,11 +28,11 @@ interface ComposeLayout {
 
 /**
  * With the addresses for this side: the service `scenario` sets KVORUM_CLUSTER_SIDE to `inside`.
- * @throws what chooseComposeModel and findAddresses throw
+ * @throws what findClusterModel and findAddresses throw
  */
 export function readComposeCluster(startDirectory: string): ClusterRecord & { readonly site: ComposeSite } {
   const side = process.env.KVORUM_CLUSTER_SIDE === "inside" ? "inside" : "outside";
-  const { project, command, accessToken, topology, addressOf } =
+  const { project, accessToken, topology, addressOf } =
     side === "inside" ? layoutInside() : layoutOutside(startDirectory);
   return {
     id: COMPOSE_CLUSTER,
@@ -50,7 +49,7 @@ export function readComposeCluster(startDirectory: string): ClusterRecord & { re
     datacenters: topology.regions.flatMap(({ region, datacenters }) =>
       datacenters.map((datacenter) => ({ datacenter, region, ...addressOf(datacenter) })),
     ),
-    site: new ComposeSite({ project, wanNetwork: `${project}_${wanNetworkOf(topology)}`, side }, command),
+    site: new ComposeSite({ project, wanNetwork: `${project}_${wanNetworkOf(topology)}`, side }),
   };
 }
 
@@ -59,9 +58,48 @@ export function readComposeCluster(startDirectory: string): ClusterRecord & { re
  * @returns their directory, if the project has no containers, not even stopped ones; null also if the engine is unreachable.
  */
 export async function findComposeLeftover(startDirectory: string): Promise<string | null> {
-  const { project } = findComposeModel(startDirectory);
+  const found = readComposeDirectory(startDirectory);
+  const { project } = findClusterModel(found) ?? readFileModel(found.program, REPOSITORY_FILE);
   const directory = faultsDirectoryOf(project);
   return existsSync(directory) && (await hasEngine()) && !(await hasContainers({ project })) ? directory : null;
+}
+
+/**
+ * The containers take precedence, since the file and the shell's variables may have changed since their start.
+ * @returns undefined if the directory has neither
+ * @throws KvorumError cluster_not_found — several projects were started there
+ * @throws KvorumError invalid_argument, invalid_config — none was started, and the files cannot be read
+ */
+export function findClusterModel(directory: ComposeDirectory): ComposeModel | undefined {
+  const project = mustResolve(directory.project);
+  const started = directory.containers.filter((it) => it.isDatacenter && it.project === project);
+  const [newest] = started;
+  if (newest === undefined) {
+    const declared = mustResolve(directory.declared);
+    return declared && { ...declared, project };
+  }
+  const declared = unlessRefused(directory.declared);
+  return declared?.project === project && declared.environment.KVORUM_TOPOLOGY === newest.environment.KVORUM_TOPOLOGY
+    ? { ...declared, environment: newest.environment }
+    : modelOfContainers(newest, started);
+}
+
+function modelOfContainers(newest: Container, all: readonly Container[]): ComposeModel {
+  const { project, directory, environment } = newest;
+  const offsets = portOffsetsOf(topologyOf(environment.KVORUM_TOPOLOGY), 0);
+  // A datacenter without a container gets the ports that the printed file has for it.
+  const portsOf = (datacenter: string, offset: number): readonly PublishedPort[] =>
+    all.find(({ service }) => service === datacenter)?.configuredPorts ??
+    newest.configuredPorts.map((port) => ({
+      ...port,
+      published: port.published + offset - (offsets.get(newest.service) ?? 0),
+    }));
+  return {
+    project,
+    directory,
+    environment,
+    ports: new Map([...offsets].map(([datacenter, offset]) => [datacenter, portsOf(datacenter, offset)])),
+  };
 }
 
 /** One per user, since a user cannot write to the directory that another has created. */
@@ -70,14 +108,18 @@ function faultsDirectoryOf(project: string): string {
 }
 
 function layoutOutside(startDirectory: string): ComposeLayout {
-  const containers = listContainers(startDirectory);
-  const model = chooseComposeModel(startDirectory, containers);
-  const { project, command, environment } = model;
+  const directory = readComposeDirectory(startDirectory, listContainers(startDirectory));
+  const found = findClusterModel(directory);
+  const model = found ?? readFileModel(directory.program, REPOSITORY_FILE);
+  const { project, environment } = model;
   const topology = topologyOf(environment.KVORUM_TOPOLOGY);
-  const addresses = findAddresses(model, containers, startDirectory);
+  // The repository's project may have been started in any copy of kvorum.
+  const addresses = findAddresses(
+    model,
+    found === undefined ? { containers: directory.foreign, foreign: [] } : directory,
+  );
   return {
     project,
-    command,
     accessToken: environment.KVORUM_ACCESS_TOKEN,
     topology,
     addressOf: (datacenter) => mustExist(addresses.get(datacenter), `the address of ${datacenter}`),
@@ -88,7 +130,6 @@ function layoutOutside(startDirectory: string): ComposeLayout {
 function layoutInside(): ComposeLayout {
   return {
     project: "kvorum",
-    command: "docker compose",
     accessToken: process.env.KVORUM_ACCESS_TOKEN,
     topology: topologyOf(process.env.KVORUM_COMPOSE_TOPOLOGY),
     addressOf: (host) => ({ host, ...CONTAINER_PORTS }),

@@ -1,197 +1,229 @@
-// What a directory has of kvorum in the Docker engine, whichever file created it: containers, and the volumes of clusters that are down.
+// Decides which Compose cluster a command means: that of the nearest directory, up to the project's root, that has kvorum's containers or
+// declares them. Every command reads this one result. Containers count without their files, since Compose may be unable to load those, or
+// may have been called with options that it does not remember.
 import { existsSync } from "node:fs";
-import { join } from "node:path";
-import { KvorumError } from "@kvorum/base";
-import { TOPOLOGY_DEFAULT } from "@kvorum/cluster";
+import { basename, delimiter, dirname, join, resolve } from "node:path";
+import { KvorumError, shellWord } from "@kvorum/base";
 import { KVORUM_DIRECTORY } from "@kvorum/runtime/files";
-import { datacentersOf, findNamedTopology, PRESET_NAMES, type Topology } from "@kvorum/wan";
-import { ENGINE_LOOKUP_TIMEOUT_MS, ORDERED_REGIONS_MAX } from "../limits.ts";
+import { ENGINE_LOOKUP_TIMEOUT_MS } from "../limits.ts";
 import { isProject } from "../processes/project-address.ts";
 import { directoriesUpwards } from "../processes/started-clusters.ts";
-import { realPathOf } from "./compose-addresses.ts";
-import { COMPOSE_FILE_NAME, digestOf, type Members } from "./compose-file.ts";
-import { findUsualModel, listPrintedFiles, projectNamesOf, readPrintedFile, topologyOf } from "./compose-model.ts";
-import { askProgram } from "./docker.ts";
+import { canonicalPathOf, isSamePath } from "./canonical-path.ts";
+import { COMPOSE_FILE_NAME } from "./compose-file.ts";
+import {
+  type ComposeModel,
+  findComposeProgram,
+  findComposeVariable,
+  findDefaultModel,
+  projectNameDefault,
+  readFileModel,
+  readIfPossible,
+  resultOrRefusal,
+  unlessRefused,
+} from "./compose-model.ts";
 import { type Container, listContainers } from "./engine-containers.ts";
+import { isPrintedFile, listPrintedFiles, listYamlFiles } from "./printed-file.ts";
 
+/** A refusal is a value here, because `compose down` must work with broken files and with several projects. */
 export interface ComposeDirectory {
+  /** Canonical. The start directory, if the search found nothing. */
   readonly path: string;
-  /** The names that its Compose project may have; a new cluster takes the first. */
+  /** Where a plain `docker compose` loads its files. It differs from `path` only with COMPOSE_FILE. */
+  readonly callDirectory: string;
+  /** The Compose that is installed. */
+  readonly program: string | undefined;
+  /** The path of the printed file, which may not exist yet. A refusal if there are several. */
+  readonly file: string | KvorumError;
+  /** Undefined if no file has datacenters. */
+  readonly declared: ComposeModel | KvorumError | undefined;
+  /** A refusal if several were started, and the files declare none of them. */
+  readonly project: string | KvorumError;
+  /** All names under which it may have containers or volumes. */
   readonly projects: readonly string[];
-  /** Of every service of a printed file. */
+  /** Of every service of a printed file, the newest first. */
   readonly containers: readonly Container[];
   /** The engine's other containers. */
   readonly foreign: readonly Container[];
-  readonly clusters: readonly DirectoryCluster[];
-  /** Named like the volumes of a cluster, but no known topology confirms it. They may be the user's own. */
-  readonly uncertainVolumes: readonly string[];
 }
 
-/** One set of datacenters, with its own data. */
-export interface DirectoryCluster {
-  readonly project: string;
-  readonly topology: Topology;
-  /** None after `down`. */
-  readonly containers: readonly Container[];
-  readonly volumes: readonly string[];
+interface Location extends Pick<ComposeDirectory, "path" | "callDirectory"> {
+  /** The files of COMPOSE_FILE, if they are the cluster's. */
+  readonly namedFiles: readonly string[];
+  readonly defaultModel: ComposeModel | KvorumError | undefined;
 }
 
-/** The volumes of one project whose names end with the same digest. */
-interface VolumeGroup {
-  readonly project: string;
-  /** Empty for the repository's own file. */
-  readonly digest: string;
-  readonly datacenters: readonly string[];
-  readonly volumes: readonly string[];
-}
+/** In Git, so `compose up` never replaces it. */
+export const REPOSITORY_FILE: string = join(KVORUM_DIRECTORY, "docker-compose.yml");
+/** In the order in which Compose looks for them. */
+const DEFAULT_FILES: readonly string[] = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
 
-/** The nearest directory of this project with kvorum's containers or a printed file; else the given one. Without an engine it has nothing. */
-export function readComposeDirectory(startDirectory: string): ComposeDirectory {
-  const all = listContainers(startDirectory, ENGINE_LOOKUP_TIMEOUT_MS);
-  const isIn = (directory: string, container: Container): boolean =>
-    container.isKvorum && realPathOf(container.directory) === realPathOf(directory);
-  const isUsed = (directory: string): boolean =>
-    all.some((it) => isIn(directory, it)) || listPrintedFiles(directory).length > 0;
-  // Outside a project, a parent's cluster is not known to be meant.
-  const upwards = directoriesUpwards(startDirectory);
-  const path = upwards.slice(0, upwards.findIndex(isProject) + 1).find(isUsed) ?? startDirectory;
-  const [fileName = COMPOSE_FILE_NAME] = listPrintedFiles(path);
-  const declared = [...findDeclaredProject(path), ...projectNamesOf(path, fileName)];
-  // A directory that is gone was renamed.
-  const containers = all.filter(
-    (it) => isIn(path, it) || (it.isKvorum && declared.includes(it.project) && !existsSync(it.directory)),
-  );
-  const foreign = all.filter((it) => !containers.includes(it));
-  const projects = [...new Set([...containers.map(({ project }) => project), ...declared])];
-  // Two directories of the same name share a project, and its volumes belong to the one that uses them.
-  const unshared = projects.filter((project) => !foreign.some((it) => it.isKvorum && it.project === project));
-  const started = clustersOf(containers);
-  const groups = unshared.flatMap((project) => listVolumeGroups(project, path));
-  return { path, projects, containers, foreign, ...withVolumes(started, groups, printedTopologiesIn(path)) };
-}
-
-/** The value of --topology that gives these members; undefined if they come from a file. */
-export function topologyOptionOf(topology: Topology): string | undefined {
-  const list = topology.regions.map(({ region }) => region).join();
-  return [...PRESET_NAMES.filter((name) => name === topology.name), list].find((text) => {
-    const named = findKnownTopology(text);
-    return named !== undefined && digestOf(named) === digestOf(topology);
+/** @param all the engine's containers */
+export function readComposeDirectory(
+  startDirectory: string,
+  all: readonly Container[] = listContainers(startDirectory, ENGINE_LOOKUP_TIMEOUT_MS),
+): ComposeDirectory {
+  const program = findComposeProgram(startDirectory);
+  const ofKvorum = all.filter(({ isKvorum }) => isKvorum);
+  const location = locate(canonicalPathOf(startDirectory), program, ofKvorum);
+  const { path, callDirectory, namedFiles, defaultModel } = location;
+  const fileDirectory = unlessRefused(defaultModel)?.directory ?? path;
+  const file = chooseFile(fileDirectory, namedFiles);
+  const declared = unlessRefused(defaultModel) ?? findFileModel(program, file) ?? defaultModel;
+  const variable = findComposeVariable("COMPOSE_PROJECT_NAME", callDirectory);
+  // Only Compose can substitute variables.
+  const named = variable?.includes("$") ? unlessRefused(declared)?.project : variable;
+  const names = named === undefined ? projectNamesOf(location, { file, declared }) : [named];
+  const containers = ofKvorum.filter((it) => {
+    const isHere = [path, fileDirectory].some((here) => isSamePath(here, it.directory));
+    // A directory that is gone was renamed, or is that of the engine's host.
+    return names.includes(it.project)
+      ? isHere || !existsSync(it.directory)
+      : isHere && named === undefined && (namedFiles.length === 0 || isFromFiles(it, namedFiles));
   });
+  return {
+    path,
+    callDirectory,
+    program,
+    file,
+    declared,
+    project: chooseProject(path, names, containers),
+    projects: [...new Set([...containers.map(({ project }) => project), ...names])],
+    containers,
+    foreign: all.filter((it) => !containers.includes(it)),
+  };
 }
 
-function findDeclaredProject(directory: string): readonly string[] {
-  const project = listPrintedFiles(directory).length === 0 ? undefined : findUsualModel(directory)?.project;
-  return project === undefined ? [] : [project];
-}
-
-function clustersOf(containers: readonly Container[]): readonly DirectoryCluster[] {
-  const datacenters = containers.filter(({ isDatacenter }) => isDatacenter);
-  const topologyIn = ({ environment }: Container): Topology => topologyOf(environment.KVORUM_TOPOLOGY);
-  const groups = Map.groupBy(datacenters, (it) => `${it.project} ${digestOf(topologyIn(it))}`);
-  return [...groups.values()].flatMap((own) =>
-    own.slice(0, 1).map((first) => ({
-      project: first.project,
-      topology: topologyIn(first),
-      containers: own,
-      // A datacenter mounts nothing else, unless the user has added it.
-      volumes: own.flatMap(({ service, volumes }) =>
-        volumes.filter((it) => it.startsWith(`${first.project}_${service}`)),
-      ),
-    })),
+/** Whether it has datacenters. Commands that did not ask for Compose call this, so it starts no program without a reason. */
+export function hasComposeCluster(startDirectory: string): boolean {
+  const mayHaveFile = searchPathOf(canonicalPathOf(startDirectory)).some(
+    (it) => listYamlFiles(it).length > 0 || namedFilesIn(it).length > 0,
+  );
+  const all = mayHaveFile ? listContainers(startDirectory, ENGINE_LOOKUP_TIMEOUT_MS) : [];
+  return (
+    all.some((it) => it.isDatacenter) &&
+    readComposeDirectory(startDirectory, all).containers.some((it) => it.isDatacenter)
   );
 }
 
-function withVolumes(
-  started: readonly DirectoryCluster[],
-  groups: readonly VolumeGroup[],
-  printed: readonly Topology[],
-): Pick<ComposeDirectory, "clusters" | "uncertainVolumes"> {
-  const clusters = [...started];
-  const uncertainVolumes: string[] = [];
-  for (const group of groups) {
-    const topology = findTopologyOf(group, [...started.map((it) => it.topology), ...printed]);
-    if (topology === undefined) {
-      // Eight decimal digits are more likely a date.
-      uncertainVolumes.push(...(/[a-f]/.test(group.digest) ? group.volumes : []));
-      continue;
+/** Whether `compose up` has written its file for this directory. Starts no program. */
+export function hasComposeFile(startDirectory: string): boolean {
+  return existsSync(join(locate(canonicalPathOf(startDirectory), undefined, []).path, COMPOSE_FILE_NAME));
+}
+
+/** @throws the refusal that a field of ComposeDirectory holds */
+export function mustResolve<T>(field: T | KvorumError): T {
+  if (field instanceof KvorumError) {
+    throw field;
+  }
+  return field;
+}
+
+/** Up to the root of the Git checkout; without one, up to the outermost package, which is the root of a workspace. */
+function searchPathOf(start: string): readonly string[] {
+  const upwards = directoriesUpwards(start);
+  const root = upwards.find((it) => existsSync(join(it, ".git"))) ?? upwards.findLast(isProject);
+  return root === undefined ? upwards : upwards.slice(0, upwards.indexOf(root) + 1);
+}
+
+function locate(start: string, program: string | undefined, containers: readonly Container[]): Location {
+  const startedIn = (path: string): readonly Container[] => containers.filter((it) => isSamePath(it.directory, path));
+  let refusal: KvorumError | undefined;
+  for (const directory of searchPathOf(start)) {
+    const namedFiles = namedFilesIn(directory);
+    // During `kvorum compose > compose.kvorum.yaml`, that file is empty.
+    const hasFile = listPrintedFiles(directory).length > 0 || existsSync(join(directory, COMPOSE_FILE_NAME));
+    const isLoadable = hasFile || namedFiles.length > 0 || hasDefaultFile(directory);
+    const defaultModel = isLoadable ? findDefaultModel(program, directory) : undefined;
+    const model = unlessRefused(defaultModel);
+    if (namedFiles[0] !== undefined) {
+      const path = canonicalPathOf(dirname(namedFiles[0]));
+      if (
+        model !== undefined ||
+        namedFiles.some(isPrintedFile) ||
+        startedIn(path).some((it) => isFromFiles(it, namedFiles))
+      ) {
+        return { path, callDirectory: directory, namedFiles, defaultModel };
+      }
     }
-    const { project } = group;
-    const at = clusters.findIndex((it) => it.project === project && digestOf(it.topology) === digestOf(topology));
-    const cluster = clusters[at] ?? { project, topology, containers: [], volumes: [] };
-    clusters[at === -1 ? clusters.length : at] = {
-      ...cluster,
-      volumes: [...new Set([...cluster.volumes, ...group.volumes])],
-    };
-  }
-  return { clusters, uncertainVolumes };
-}
-
-function listVolumeGroups(project: string, directory: string): readonly VolumeGroup[] {
-  const filter = `label=com.docker.compose.project=${project}`;
-  const { output } = askProgram(
-    ["docker", "volume", "ls", "-q", "--filter", filter],
-    directory,
-    ENGINE_LOOKUP_TIMEOUT_MS,
-  );
-  const ownFile: readonly string[] = realPathOf(directory) === KVORUM_DIRECTORY ? datacentersOf(topologyOf()) : [];
-  const volumes = output.split("\n").flatMap((name) => {
-    const [, datacenter = "", digest = ""] = /^(.+?)(?:-([0-9a-f]{8}))?$/.exec(name.slice(project.length + 1)) ?? [];
-    // The archive is a backup, which outlasts its cluster.
-    const mayBeData = digest === "" ? ownFile.includes(datacenter) : datacenter !== "archive";
-    return name.startsWith(`${project}_`) && mayBeData ? [{ name, datacenter, digest }] : [];
-  });
-  return [...Map.groupBy(volumes, ({ digest }) => digest)].map(([digest, own]) => ({
-    project,
-    digest,
-    datacenters: own.map(({ datacenter }) => datacenter).sort(),
-    volumes: own.map(({ name }) => name),
-  }));
-}
-
-function printedTopologiesIn(directory: string): readonly Topology[] {
-  return listPrintedFiles(directory).flatMap((name) => {
-    try {
-      return [topologyOf(readPrintedFile(join(directory, name)).environment.KVORUM_TOPOLOGY)];
-    } catch (error) {
-      return ignoreRefusal(error) ?? [];
+    // Compose searches the parents too. A parent's project counts here only if it includes this directory's file.
+    const loadedIn = directoriesUpwards(directory).find(hasDefaultFile) ?? directory;
+    if (model !== undefined && (loadedIn === directory || isSamePath(model.directory, directory))) {
+      return { path: loadedIn, callDirectory: loadedIn, namedFiles: [], defaultModel };
     }
+    refusal ??= defaultModel instanceof KvorumError ? defaultModel : undefined;
+    if (hasFile || startedIn(directory).length > 0) {
+      return { path: directory, callDirectory: directory, namedFiles: [], defaultModel: refusal };
+    }
+  }
+  return { path: start, callDirectory: start, namedFiles: [], defaultModel: refusal };
+}
+
+function hasDefaultFile(directory: string): boolean {
+  return DEFAULT_FILES.some((name) => existsSync(join(directory, name)));
+}
+
+function namedFilesIn(directory: string): readonly string[] {
+  const names = findComposeVariable("COMPOSE_FILE", directory)?.split(delimiter) ?? [];
+  return names.map((name) => resolve(directory, name));
+}
+
+/** By name, since podman-compose records relative paths. */
+function isFromFiles({ files }: Container, [first = ""]: readonly string[]): boolean {
+  return files.some((it) => basename(it) === basename(first));
+}
+
+function chooseFile(directory: string, namedFiles: readonly string[]): ComposeDirectory["file"] {
+  const named = namedFiles.find(isPrintedFile);
+  if (named !== undefined) {
+    return named;
+  }
+  const names = listPrintedFiles(directory);
+  const usual = [COMPOSE_FILE_NAME, ...DEFAULT_FILES].find((name) => names.includes(name));
+  return usual === undefined && names.length > 1
+    ? new KvorumError("invalid_argument", `${directory} has several Compose files of kvorum: ${names.join(", ")}`, {
+        remedy: `set COMPOSE_FILE to the one to use, or rename it to ${COMPOSE_FILE_NAME}`,
+      })
+    : join(directory, usual ?? names[0] ?? COMPOSE_FILE_NAME);
+}
+
+function findFileModel(program: string | undefined, file: ComposeDirectory["file"]): ComposeDirectory["declared"] {
+  return resultOrRefusal(() => {
+    const path = mustResolve(file);
+    return isPrintedFile(path) ? readFileModel(program, path) : undefined;
   });
 }
 
-/** The digest confirms a topology, so a match is never a guess. A list of regions is recovered from the names of its datacenters. */
-function findTopologyOf({ digest, datacenters }: VolumeGroup, known: readonly Topology[]): Topology | undefined {
-  if (digest === "") {
-    return topologyOf(TOPOLOGY_DEFAULT);
-  }
-  const matches = (members: Members): boolean => digestOf(members) === digest;
-  const regions = [...Map.groupBy(datacenters, (name) => name.replace(/-[a-z]$/, ""))].map(([region, own]) => ({
-    region,
-    datacenters: own,
-  }));
-  const order = (regions.length > ORDERED_REGIONS_MAX ? [] : ordersOf(regions)).find((it) =>
-    matches({ primaryRegion: it[0]?.region ?? "", regions: it }),
+/** The project of a file that includes the printed one, and that of `docker compose -f FILE`. */
+function projectNamesOf(
+  { path, defaultModel }: Location,
+  { file, declared }: Pick<ComposeDirectory, "file" | "declared">,
+): readonly string[] {
+  // Compose cannot load the including file while the printed one is missing or empty.
+  const fileName = basename(unlessRefused(file) ?? COMPOSE_FILE_NAME);
+  const includer = DEFAULT_FILES.map((name) => readIfPossible(join(path, name))).find((text) =>
+    text.includes(fileName),
   );
-  const names = [...(order === undefined ? [] : [order.map(({ region }) => region).join()]), ...PRESET_NAMES];
-  return [...known, ...names.flatMap((name) => findKnownTopology(name) ?? [])].find(matches);
+  const written = /^name:[ \t]*["']?([\w-]+)["']?[ \t]*(?:#.*)?\r?$/m.exec(includer ?? "")?.[1];
+  const names = [
+    unlessRefused(defaultModel)?.project ?? written,
+    unlessRefused(declared)?.project,
+    projectNameDefault(path),
+  ];
+  return names.filter((name) => name !== undefined);
 }
 
-function ordersOf<T>(items: readonly T[]): readonly (readonly T[])[] {
-  return items.length === 0
-    ? [[]]
-    : items.flatMap((first, i) => ordersOf(items.toSpliced(i, 1)).map((rest) => [first, ...rest]));
-}
-
-/** Undefined also for a list with a custom region. */
-function findKnownTopology(text: string): Topology | undefined {
-  try {
-    return findNamedTopology(text);
-  } catch (error) {
-    return ignoreRefusal(error);
+function chooseProject(
+  path: string,
+  [declared = ""]: readonly string[],
+  containers: readonly Container[],
+): ComposeDirectory["project"] {
+  const started = [...new Set(containers.filter((it) => it.isDatacenter).map(({ project }) => project))].sort();
+  if (started.includes(declared)) {
+    return declared;
   }
-}
-
-function ignoreRefusal(error: unknown): undefined {
-  if (!(error instanceof KvorumError)) {
-    throw error;
-  }
+  return started.length <= 1
+    ? (started[0] ?? declared)
+    : new KvorumError("cluster_not_found", `several Compose clusters were started in ${path}: ${started.join(", ")}`, {
+        remedy: started.map((it) => `to use ${it}: export COMPOSE_PROJECT_NAME=${shellWord(it)}`).join("\n"),
+      });
 }

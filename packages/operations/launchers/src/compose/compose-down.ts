@@ -1,13 +1,14 @@
 // Removes a directory's containers through the engine. Compose would act on one file, and on the user's services in the same project too.
-import type { ComposeDirectory } from "./compose-directory.ts";
+
 import { wanNetworkOf } from "./compose-file.ts";
+import type { DirectoryClusters } from "./directory-clusters.ts";
 import { runDocker } from "./docker.ts";
 
 /**
  * Stops the containers gracefully, and removes them with the networks that no other container is attached to.
  * @throws KvorumError unreachable — the engine refuses a step
  */
-export async function removeContainers({ containers, foreign, clusters }: ComposeDirectory): Promise<void> {
+export async function removeContainers({ containers, foreign, clusters }: DirectoryClusters): Promise<void> {
   // The console and the archiver first, while the cluster still serves them.
   for (const isDatacenter of [false, true]) {
     const names = containers.filter((it) => it.isDatacenter === isDatacenter).map(({ name }) => name);
@@ -30,7 +31,7 @@ export async function removeContainers({ containers, foreign, clusters }: Compos
  * @returns the names of the volumes
  * @throws KvorumError unreachable — another container uses one
  */
-export async function removeVolumes({ clusters }: ComposeDirectory): Promise<readonly string[]> {
+export async function removeVolumes({ clusters }: DirectoryClusters): Promise<readonly string[]> {
   const volumes = [...new Set(clusters.flatMap((it) => it.volumes))];
   if (volumes.length > 0) {
     await runDocker("volume", "rm", ...volumes);

@@ -14,8 +14,7 @@ import {
   mustFindContainerId,
   reconnect,
 } from "./compose-containers.ts";
-import { CONTAINER_PORTS } from "./compose-file.ts";
-import { startCommandOf } from "./compose-model.ts";
+import { COMPOSE_UP, CONTAINER_PORTS } from "./compose-file.ts";
 import { runDocker } from "./docker.ts";
 
 /** Empties the volume of a datacenter, in its image. */
@@ -32,16 +31,12 @@ export class ComposeSite implements Site {
   readonly kind = "containers";
   readonly startsWithWan = true;
   readonly project: ComposeProject;
-  /** How the user calls Compose for this project. */
-  readonly command: string;
-  readonly startCommand: string;
+  readonly startCommand: string = COMPOSE_UP;
   /** Valid until the containers are looked up again, so that changing a fault needs no engine command. */
   #instance: string | null = null;
 
-  constructor(project: ComposeProject, command = "docker compose") {
+  constructor(project: ComposeProject) {
     this.project = project;
-    this.command = command;
-    this.startCommand = startCommandOf(command);
   }
 
   find({ datacenters }: ClusterRecord): Promise<readonly FoundNode[]> {

@@ -1,21 +1,25 @@
 // Starts the services of a printed file through Compose, and no others.
-import { spawn } from "node:child_process";
+
 import { once } from "node:events";
 import { createServer } from "node:net";
+import { dirname, join } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { datacentersOf, type Topology } from "@kvorum/wan";
 import { ENGINE_LOOKUP_TIMEOUT_MS } from "../limits.ts";
+import { isSamePath } from "./canonical-path.ts";
 import { PORT_OFFSETS } from "./compose-addresses.ts";
-import type { ComposeDirectory } from "./compose-directory.ts";
-import { CONSOLE_SERVICE, CONSOLE_URL_FILE, digestOf, hostPortsOf } from "./compose-file.ts";
-import { findComposeProgram, findUsualModel, topologyOf } from "./compose-model.ts";
-import { askProgram, runDocker } from "./docker.ts";
+import { type ComposeDirectory, mustResolve, REPOSITORY_FILE } from "./compose-directory.ts";
+import { COMPOSE_FILE_NAME, CONSOLE_SERVICE, CONSOLE_URL_FILE, digestOf, hostPortsOf } from "./compose-file.ts";
+import { findDefaultModel, topologyOf, unlessRefused } from "./compose-model.ts";
+import { askProgram, runDocker, streamProgram } from "./docker.ts";
 
 export interface ComposeStart {
   readonly directory: ComposeDirectory;
   readonly project: string;
   readonly topology: Topology;
-  readonly fileName: string;
+  readonly program: string;
+  /** Of the printed file. */
+  readonly path: string;
   /** False for a file of 0.8.0 or earlier. */
   readonly hasConsole: boolean;
 }
@@ -28,6 +32,25 @@ export function requireEngine(directory: string): void {
       remedy: "install or start Docker; without it, kvorum up starts a cluster of local processes",
     });
   }
+}
+
+/** @throws KvorumError unreachable — Compose is not installed */
+export function mustFindCompose({ program }: ComposeDirectory): string {
+  if (program === undefined) {
+    throw new KvorumError("unreachable", "cannot start the cluster: Docker Compose is not installed", {
+      remedy: "install Compose 2.20 or newer; without it, kvorum up starts a cluster of local processes",
+    });
+  }
+  return program;
+}
+
+/**
+ * The path of the file to write and start.
+ * @throws KvorumError invalid_argument — the directory has several
+ */
+export function startFileOf({ file }: ComposeDirectory): string {
+  const path = mustResolve(file);
+  return isSamePath(path, REPOSITORY_FILE) ? join(dirname(path), COMPOSE_FILE_NAME) : path;
 }
 
 /**
@@ -95,30 +118,38 @@ async function isBusy(port: number): Promise<boolean> {
 }
 
 /**
- * Builds the image and starts the containers. Compose reports its progress on stderr.
- * @throws KvorumError unreachable — Compose is not installed, or it fails
+ * Builds the image and starts the containers.
+ * @param onLine takes the output of Compose
+ * @throws KvorumError unreachable — Compose fails
  */
-export async function startContainers(start: ComposeStart, signal: AbortSignal): Promise<void> {
-  const { directory, project, topology, fileName, hasConsole } = start;
-  const [program, ...words] = findComposeProgram(directory.path)?.split(" ") ?? [];
-  if (program === undefined) {
-    throw new KvorumError("unreachable", "cannot start the cluster: Docker Compose is not installed", {
-      remedy: "install Compose 2.20 or newer; without it, kvorum up starts a cluster of local processes",
-    });
-  }
-  // Where the user's file includes the printed one, its overrides apply too.
-  const usual = findUsualModel(directory.path);
+export async function startContainers(
+  start: ComposeStart,
+  signal: AbortSignal,
+  onLine: (line: string) => void,
+): Promise<void> {
+  const { directory, project, topology, program, path, hasConsole } = start;
+  // Where the user's file includes the printed one, its overrides apply too. Compose is asked again, since the file has just been written.
+  const usual = unlessRefused(findDefaultModel(program, directory.callDirectory));
   const isIncluded =
     usual?.project === project && digestOf(topologyOf(usual.environment.KVORUM_TOPOLOGY)) === digestOf(topology);
   const services = [...datacentersOf(topology), ...(hasConsole ? [CONSOLE_SERVICE] : [])];
-  const args = [...words, "-p", project, ...(isIncluded ? [] : ["-f", fileName]), "up", "-d", "--build", ...services];
+  const args = [
+    ...program.split(" "),
+    "-p",
+    project,
+    ...(isIncluded ? [] : ["-f", path]),
+    "up",
+    "-d",
+    "--build",
+    ...services,
+  ];
   // The application's containers are in the same project, and are no orphans.
   const env = { ...process.env, COMPOSE_IGNORE_ORPHANS: "1", COMPOSE_REMOVE_ORPHANS: "0" };
-  const child = spawn(program, args, { cwd: directory.path, env, stdio: ["ignore", 2, 2], signal });
-  const [exitCode] = await once(child, "close");
+  const exitCode = await streamProgram(args, { cwd: directory.callDirectory, env, signal }, onLine);
   if (exitCode !== 0) {
-    throw new KvorumError("unreachable", `Compose could not start ${fileName}: it ended with exit code ${exitCode}`, {
-      remedy: "correct what it printed above, and run this command again; kvorum compose down removes what has started",
+    throw new KvorumError("unreachable", `Compose could not start ${path}: it ended with exit code ${exitCode}`, {
+      remedy:
+        "correct what it printed above, and run this command again; npx kvorum compose down removes what has started",
     });
   }
 }

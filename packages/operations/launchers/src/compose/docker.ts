@@ -1,7 +1,9 @@
 // A minimal wrapper of the docker CLI. Calls during a command are asynchronous: blocking for a second would stall a run's clients,
 // and the report would show an outage.
-import { execFile, spawnSync } from "node:child_process";
-import { promisify } from "node:util";
+import { execFile, type SpawnOptions, spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { createInterface } from "node:readline";
+import { promisify, stripVTControlCharacters } from "node:util";
 import { KvorumError } from "@kvorum/base";
 
 const execute = promisify(execFile);
@@ -19,6 +21,23 @@ export async function runDocker(...args: readonly string[]): Promise<string> {
     const why = reported === "" ? `the docker command cannot be run: ${KvorumError.from(error).message}` : reported;
     throw new KvorumError("unreachable", `docker ${args.join(" ")}: ${why}`, { cause: error });
   }
+}
+
+/**
+ * Passes on each line of a program's stdout and stderr.
+ * @returns its exit code, or the signal that ended it
+ */
+export async function streamProgram(
+  [program = "", ...args]: readonly string[],
+  options: Pick<SpawnOptions, "cwd" | "env" | "signal">,
+  onLine: (line: string) => void,
+): Promise<number | string> {
+  const child = spawn(program, args, { ...options, stdio: ["ignore", "pipe", "pipe"] });
+  for (const input of [child.stdout, child.stderr]) {
+    createInterface({ input }).on("line", (line) => onLine(stripVTControlCharacters(line)));
+  }
+  const [exitCode, signal] = await once(child, "close");
+  return exitCode ?? signal;
 }
 
 export interface Answer {

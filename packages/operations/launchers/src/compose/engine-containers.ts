@@ -18,6 +18,10 @@ export interface Container {
   readonly service: string;
   readonly directory: string;
   readonly files: readonly string[];
+  /** As the engine names it: running, paused, exited and so on. */
+  readonly state: string;
+  /** Null unless it runs with a health check. */
+  readonly health: string | null;
   readonly isDatacenter: boolean;
   /** A datacenter, or another service of a printed file. */
   readonly isKvorum: boolean;
@@ -40,6 +44,7 @@ const bindingsSchema = z.array(z.object({ HostIp: z.string().optional(), HostPor
 const inspectedSchema = z.object({
   Id: z.string(),
   Name: z.string().default(""),
+  State: z.object({ Status: z.string(), Health: z.object({ Status: z.string() }).nullish() }).nullish(),
   Config: z
     .object({ Labels: z.record(z.string(), z.string()).nullish(), Env: z.array(z.string()).nullish() })
     .nullish(),
@@ -68,7 +73,7 @@ export function hostOf(hostIp: string | undefined): string {
 }
 
 function containerOf(inspected: z.infer<typeof inspectedSchema>, ports: string): Container {
-  const { Name, Config, HostConfig, Mounts, NetworkSettings } = inspected;
+  const { Name, State, Config, HostConfig, Mounts, NetworkSettings } = inspected;
   const labels = Config?.Labels?.[DIRECTORY_LABEL] === undefined ? {} : Config.Labels;
   const label = (name: string): string => labels[`com.docker.compose.${name}`] ?? "";
   const variables = (Config?.Env ?? []).filter((it) => it.startsWith("KVORUM_"));
@@ -85,6 +90,8 @@ function containerOf(inspected: z.infer<typeof inspectedSchema>, ports: string):
     service,
     directory: label("project.working_dir"),
     files: label("project.config_files").split(","),
+    state: State?.Status ?? "unknown",
+    health: (State?.Status === "running" && State.Health?.Status) || null,
     isDatacenter,
     isKvorum: isDatacenter || isOtherService,
     environment,

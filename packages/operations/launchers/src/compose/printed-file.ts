@@ -1,41 +1,52 @@
-// The printed file that `kvorum compose up` finds in a directory, and whether it may replace it.
-import { existsSync } from "node:fs";
-import { join, relative } from "node:path";
+// Recognizes the files that `kvorum compose` printed, and reads what `kvorum compose up` needs to print one again.
+import { existsSync, readdirSync } from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import { KVORUM_DIRECTORY, readTextFile } from "@kvorum/runtime/files";
+import { readTextFile } from "@kvorum/runtime/files";
 import type { Topology } from "@kvorum/wan";
-import { realPathOf } from "./compose-addresses.ts";
-import { COMPOSE_FILE_NAME, CONSOLE_SERVICE, CONTAINER_PORTS, isUnedited, portOffsetsOf } from "./compose-file.ts";
-import { listPrintedFiles, readPrintedFile, topologyOf } from "./compose-model.ts";
+import { CONSOLE_SERVICE, CONTAINER_PORTS, isUnedited, portOffsetsOf } from "./compose-file.ts";
+import { parsePrintedFile, readIfPossible, topologyOf } from "./compose-model.ts";
 
 export interface PrintedFile {
-  readonly name: string;
   /** As the user's shell finds it. */
   readonly path: string;
   /** As for ComposeFileOptions. */
   readonly named: string;
   readonly topology: Topology;
+  /** Absolute. Undefined if the topology came from no file, or 0.9.0 or earlier printed it. */
+  readonly topologyFile: string | undefined;
   readonly portOffset: number;
   readonly isUnedited: boolean;
   readonly hasConsole: boolean;
 }
 
-/**
- * The repository's own file does not count, since it must not be replaced.
- * @throws KvorumError invalid_argument — there are several, or another file has the usual name
- */
-export function findOwnFile(directory: string, startDirectory: string): PrintedFile | undefined {
-  const isRepository = realPathOf(directory) === KVORUM_DIRECTORY;
-  const names = listPrintedFiles(directory).filter((name) => !isRepository || name !== "docker-compose.yml");
-  const [name, second] = names.includes(COMPOSE_FILE_NAME) ? [COMPOSE_FILE_NAME] : names;
-  if (second !== undefined) {
-    throw new KvorumError("invalid_argument", `${directory} has several Compose files of kvorum: ${names.join(", ")}`, {
-      remedy: `rename the one to start to ${COMPOSE_FILE_NAME}`,
-    });
+/** Tells kvorum's Compose file from the application's own. */
+const OWN_FILE = /^x-environment: &environment\s+KVORUM_CLUSTER: compose\s/m;
+
+export function isPrintedFile(path: string): boolean {
+  return OWN_FILE.test(readIfPossible(path));
+}
+
+/** @returns their names */
+export function listPrintedFiles(directory: string): readonly string[] {
+  return listYamlFiles(directory).filter((name) => isPrintedFile(join(directory, name)));
+}
+
+export function listYamlFiles(directory: string): readonly string[] {
+  try {
+    return readdirSync(directory).filter((name) => /\.ya?ml$/.test(name));
+  } catch {
+    return []; // a parent directory need not be readable
   }
-  const path = join(directory, name ?? COMPOSE_FILE_NAME);
+}
+
+/**
+ * @returns undefined if it is missing or empty
+ * @throws KvorumError invalid_argument — kvorum did not print it
+ */
+export function findPrintedFile(path: string, startDirectory: string): PrintedFile | undefined {
   const text = existsSync(path) ? readTextFile(path, path) : "";
-  if (name === undefined) {
+  if (!OWN_FILE.test(text)) {
     // A failed `kvorum compose > FILE` leaves an empty one.
     if (text.trim() !== "") {
       throw new KvorumError("invalid_argument", `cannot write ${path}: it exists, and kvorum did not print it`, {
@@ -44,15 +55,15 @@ export function findOwnFile(directory: string, startDirectory: string): PrintedF
     }
     return undefined;
   }
-  const { environment, ports } = readPrintedFile(path);
+  const { environment, ports, topologyFile } = parsePrintedFile(path);
   const topology = topologyOf(environment.KVORUM_TOPOLOGY);
   const [[datacenter, offset] = ["", 0]] = portOffsetsOf(topology, 0);
   const grpc = ports.get(datacenter)?.find(({ target }) => target === CONTAINER_PORTS.grpcPort);
   return {
-    name,
     path: relative(startDirectory, path),
     named: environment.KVORUM_TOPOLOGY ?? "",
     topology,
+    topologyFile: topologyFile && resolve(dirname(path), topologyFile),
     portOffset: grpc?.published ? grpc.published - grpc.target - offset : 0,
     isUnedited: isUnedited(text),
     hasConsole: ports.has(CONSOLE_SERVICE),

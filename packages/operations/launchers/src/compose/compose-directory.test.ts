@@ -1,11 +1,14 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { mustExist } from "@kvorum/base";
 import { topologyFrom } from "@kvorum/wan";
 import { beforeEach, expect, test, vi } from "vitest";
+import { findClusterModel } from "./compose-cluster.ts";
+import { readComposeDirectory } from "./compose-directory.ts";
 import { COMPOSE_FILE_NAME, composeFileOf } from "./compose-file.ts";
+import type { ComposeModel } from "./compose-model.ts";
 import type { Container } from "./engine-containers.ts";
-import { chooseComposeModel } from "./started-project.ts";
 
 const REGIONS = "eastus,westus2";
 let shop = "";
@@ -24,6 +27,8 @@ function stoppedIn(project: string): Container {
     service: "eastus-b",
     directory: shop,
     files: [COMPOSE_FILE_NAME],
+    state: "exited",
+    health: null,
     isDatacenter: true,
     isKvorum: true,
     volumes: [],
@@ -34,9 +39,13 @@ function stoppedIn(project: string): Container {
   };
 }
 
+function modelIn(directory: string, containers: readonly Container[]): ComposeModel {
+  return mustExist(findClusterModel(readComposeDirectory(directory, containers)), "a cluster");
+}
+
 // No Compose is installed.
 beforeEach(() => {
-  const root = mkdtempSync(join(tmpdir(), "kvorum-started-project-"));
+  const root = mkdtempSync(join(tmpdir(), "kvorum-compose-directory-"));
   shop = createCheckout(join(root, "My Shop"));
   vi.stubEnv("PATH", "");
   return () => {
@@ -45,34 +54,34 @@ beforeEach(() => {
   };
 });
 
-test("started project: one container describes the cluster, also from a subdirectory", () => {
-  const { project, environment, ports } = chooseComposeModel(join(shop, "src"), [stoppedIn("flag")]);
+test("compose directory: one container describes the cluster, also from a subdirectory", () => {
+  const { project, environment, ports } = modelIn(join(shop, "src"), [stoppedIn("flag")]);
   expect([project, environment.KVORUM_ACCESS_TOKEN]).toEqual(["flag", "secret"]);
   expect([...ports.values()].flat().map(({ published }) => published)).toEqual([
     17_410, 17_411, 17_412, 17_420, 17_421,
   ]);
 });
 
-test("started project: the token is the container's, since only Compose could resolve the file's", () => {
-  expect(chooseComposeModel(shop, [stoppedIn("myshop")]).environment.KVORUM_ACCESS_TOKEN).toBe("secret");
+test("compose directory: the token is the container's, since only Compose could resolve the file's", () => {
+  expect(modelIn(shop, [stoppedIn("myshop")]).environment.KVORUM_ACCESS_TOKEN).toBe("secret");
 });
 
-test("started project: a file that cannot be read blocks nothing", () => {
+test("compose directory: a file that cannot be read blocks nothing", () => {
   writeFileSync(join(shop, COMPOSE_FILE_NAME), "\n[", { flag: "a" });
-  expect(() => chooseComposeModel(shop, [])).toThrow(COMPOSE_FILE_NAME);
-  expect(chooseComposeModel(shop, [stoppedIn("flag")]).project).toBe("flag");
+  expect(() => modelIn(shop, [])).toThrow(COMPOSE_FILE_NAME);
+  expect(modelIn(shop, [stoppedIn("flag")]).project).toBe("flag");
 });
 
-test("started project: a checkout inside another one does not get its containers", () => {
-  expect(chooseComposeModel(createCheckout(join(shop, "inner")), [stoppedIn("myshop")]).project).toBe("inner");
+test("compose directory: a checkout inside another one does not get its containers", () => {
+  expect(modelIn(createCheckout(join(shop, "inner")), [stoppedIn("myshop")]).project).toBe("inner");
 });
 
-test("started project: of several, only the declared one is chosen", () => {
+test("compose directory: of several, only the declared one is chosen", () => {
   const containers = ["one", "two"].map(stoppedIn);
-  expect(() => chooseComposeModel(shop, containers)).toThrow("several Compose clusters");
-  expect(chooseComposeModel(shop, [...containers, stoppedIn("myshop")]).project).toBe("myshop");
+  expect(() => modelIn(shop, containers)).toThrow("several Compose clusters");
+  expect(modelIn(shop, [...containers, stoppedIn("myshop")]).project).toBe("myshop");
   for (const name of ["two", "not-started"]) {
     writeFileSync(join(shop, ".env"), `COMPOSE_PROJECT_NAME="${name}" # ours\r\n`);
-    expect(chooseComposeModel(shop, containers).project).toBe(name);
+    expect(modelIn(shop, containers).project).toBe(name);
   }
 });
