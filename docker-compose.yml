@@ -25,12 +25,18 @@ x-container: &container
 x-datacenter: &datacenter
   <<: *container
   pull_policy: never
-x-healthcheck: &healthcheck { test: [CMD, bash, /app/deploy/docker/healthcheck.sh], timeout: 5s, start_period: 60s, retries: 3 }
 x-build: &build
   context: .
   dockerfile: deploy/docker/Dockerfile
   args:
     BASE_IMAGE: ${BASE_IMAGE:-node:24-bookworm-slim}
+
+# As in the image. Podman 5.8 refuses a health check that has an interval and no command.
+x-healthcheck: &healthcheck
+  test: [CMD, bash, /app/deploy/docker/healthcheck.sh]
+  timeout: 5s
+  start_period: 60s
+  retries: 3
 
 x-environment: &environment
   KVORUM_CLUSTER: compose
@@ -219,4 +225,4 @@ volumes:
   asia-southeast1-a:
   asia-southeast1-b:
   single:
-# Checksum, by which `kvorum compose up` knows that it may replace this file: 076e4ac7
+# Checksum, by which `kvorum compose up` knows that it may replace this file: 439b38ed

@@ -199,3 +199,36 @@ test("compose up: the console's faults and the host's are the same faults", {
     output: expect.stringContaining("Run on the host: npx kvorum fault kill westeurope --cluster compose"),
   });
 });
+
+test("compose: every command of a workspace member means the cluster that the root's file includes", {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const project = new Project();
+  const inMember = (script: string): Promise<string> => project.mustRun(`cd apps/web; ${script}`);
+  await project.mustRun(`mkdir -p infra apps/web; echo {} | tee package.json apps/web/package.json
+    echo 'include: [infra/${FILE}]' > compose.yaml; cd infra
+    echo '{ name: one, primaryRegion: eastus, regions: [{ region: eastus, datacenters: [solo] }] }' > one.yaml
+    kvorum compose --topology one.yaml --port-offset ${PORT_OFFSET} > ${FILE}`);
+  const [steps = "", block = ""] = (await inMember("kvorum compose up")).split("\n\nThe cluster is ready");
+  expect(
+    steps.split("\n").map((line) => line.split(" ")[0]),
+    steps,
+  ).toEqual(["wrote", "building", "starting", "waiting"]);
+  expect(await project.mustRun(`find . -name ${FILE}`)).toBe(`./infra/${FILE}\n`);
+  expect(await inMember("kvorum status")).toContain(`console ${/^console +(\S+)/m.exec(block)?.[1]}\n`);
+  for (const directory of [".", "infra", "apps/web"]) {
+    expect(await project.mustRun(`cd ${directory}; kvorum compose ps`)).toMatch(
+      new RegExp(`^solo +${project.name}-solo-1 +running`, "m"),
+    );
+  }
+  expect(await inMember("kvorum compose logs")).toMatch(/console-1 \| The cluster is ready.*solo-1 +\| \{/s);
+  expect(await inMember("kvorum compose logs solo")).not.toContain("The cluster is ready");
+  expect(await project.run("kvorum compose logs app")).toEqual({
+    exitCode: 2,
+    output: expect.stringContaining("kvorum-console, solo"),
+  });
+  expect(await inMember("kvorum compose down")).toContain(`removed 2 containers of ${project.directory}`);
+  // No list of regions gives this datacenter's name, so only the record identifies its volume.
+  await project.mustRun("rm -r infra compose.yaml; kvorum compose down --volumes");
+  expect(await project.list("volume ls")).toEqual([]);
+});

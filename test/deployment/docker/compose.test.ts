@@ -47,8 +47,11 @@ afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-test("compose up: from nothing to seven healthy datacenters with one leader", async () => {
-  await compose(["up", "--detach", "--build", "--wait"]);
+test("compose up: from nothing to seven healthy datacenters with one leader, and not on an earlier image", async () => {
+  writeFileSync(join(directory, "Dockerfile"), "FROM kvorum:dev\nLABEL kvorum.build=earlier\n");
+  await run("docker", ["build", "--quiet", "--tag", "kvorum:dev", directory]);
+  await compose(["up", "--detach", "--wait"]);
+  expect(await compose(["ps", "--format", "{{.Labels}}"])).not.toContain("kvorum.build=earlier");
   const status = await untilStatus(allUpAndEqual);
   expect(status.datacenters).toHaveLength(7);
   const written = await kvorum<{ ok: boolean; datacentersDurable: number }>("set", '["user",1]', '{"name":"Ada"}');

@@ -42,8 +42,10 @@ const COMMON_RULES: readonly Rule[] = [
     command: "--cluster compose",
     skip: "needs Docker; test/deployment/docker runs the CLI against the Compose cluster",
   },
-  { command: "kvorum compose up", skip: "needs Docker; test/deployment/docker/compose-up.test.ts runs it" },
-  { command: "kvorum compose down", skip: "needs Docker; test/deployment/docker/compose-up.test.ts runs it" },
+  ...["up", "ps", "logs", "down"].map((name) => ({
+    command: `kvorum compose ${name}`,
+    skip: "needs Docker; test/deployment/docker/compose-up.test.ts runs it",
+  })),
   { command: "docker compose ", skip: "needs Docker; test/deployment/docker starts the Compose cluster" },
   { command: "kubectl", skip: "needs Kubernetes; test/deployment/kubernetes runs the Job" },
   { command: "kvorum bench", skip: "a benchmark needs an idle machine for minutes" },

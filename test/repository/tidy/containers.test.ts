@@ -117,3 +117,17 @@ test("image: it listens on the ports that Compose publishes", () => {
     expect(dockerfile).toContain(line);
   }
 });
+
+test("compose: a datacenter's health check repeats the image's, since Podman needs its command", () => {
+  const read = (path: string): string => readFileSync(join(REPOSITORY_DIRECTORY, path), "utf8");
+  const { services } = parse(read("docker-compose.yml"), { merge: true, maxAliasCount: -1 });
+  const {
+    test: [kind, ...words],
+    timeout,
+    start_period,
+    retries,
+  } = services["us-east4-b"].healthcheck;
+  expect(read("deploy/docker/Dockerfile")).toContain(
+    `--timeout=${timeout} --start-period=${start_period} --retries=${retries} \\\n  ${kind} ["${words.join('", "')}"]`,
+  );
+});

@@ -24,10 +24,10 @@ export async function composeDown(
   const deleted = deletesData ? await removeVolumes(directory) : [];
   const withData = clusters.filter(({ volumes }) => volumes.length > 0);
   const origin = isSamePath(directory.path, context.directory) ? "" : ` of ${directory.path}`;
+  // Next to a line about data, another cluster would seem to be its owner.
+  const none = noContainersText(withData.length === 0 ? directory : { ...directory, foreign: [] });
   const lines = [
-    containers.length === 0
-      ? noContainersText(directory)
-      : `removed ${counted(containers.length, "container")}${origin}`,
+    containers.length === 0 ? none : `removed ${counted(containers.length, "container")}${origin}`,
     ...withData.map(
       ({ topology, project }) =>
         `${deletesData ? "deleted" : "kept"} the data of ${regionsOf(topology)} in the Compose project ${project}`,

@@ -85,3 +85,19 @@ test("compose directory: of several, only the declared one is chosen", () => {
     expect(modelIn(shop, containers).project).toBe(name);
   }
 });
+
+test("compose directory: a named project excludes the containers of the others", () => {
+  const containers = ["one", "two"].map(stoppedIn);
+  expect(readComposeDirectory(shop, containers).containers).toEqual(containers);
+  vi.stubEnv("COMPOSE_PROJECT_NAME", "two");
+  expect(readComposeDirectory(shop, containers)).toMatchObject({ projects: ["two"], containers: [{ project: "two" }] });
+});
+
+test("compose directory: an empty compose.kvorum.yaml gives a subdirectory its own cluster", () => {
+  mkdirSync(join(shop, "web"));
+  writeFileSync(join(shop, "web", COMPOSE_FILE_NAME), "");
+  expect(readComposeDirectory(join(shop, "web"), [stoppedIn("myshop")])).toMatchObject({
+    project: "web",
+    containers: [],
+  });
+});
