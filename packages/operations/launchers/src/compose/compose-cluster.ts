@@ -7,7 +7,13 @@ import type { Topology } from "@kvorum/wan";
 import type { ClusterRecord } from "../live/cluster-record.ts";
 import { type Address, findAddresses } from "./compose-addresses.ts";
 import { hasContainers } from "./compose-containers.ts";
-import { type ComposeDirectory, mustResolve, REPOSITORY_FILE, readComposeDirectory } from "./compose-directory.ts";
+import {
+  type ComposeDirectory,
+  mustResolve,
+  REPOSITORY_FILE,
+  readComposeDirectory,
+  readReachableDirectory,
+} from "./compose-directory.ts";
 import { CONTAINER_PORTS, portOffsetsOf, wanNetworkOf } from "./compose-file.ts";
 import { type ComposeModel, readFileModel, topologyOf, unlessRefused } from "./compose-model.ts";
 import { ComposeSite } from "./compose-site.ts";
@@ -108,7 +114,7 @@ function faultsDirectoryOf(project: string): string {
 }
 
 function layoutOutside(startDirectory: string): ComposeLayout {
-  const directory = readComposeDirectory(startDirectory, listContainers(startDirectory));
+  const directory = readReachableDirectory(startDirectory, listContainers(startDirectory));
   const found = findClusterModel(directory);
   const model = found ?? readFileModel(directory.program, REPOSITORY_FILE);
   const { project, environment } = model;

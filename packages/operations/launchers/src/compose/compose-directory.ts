@@ -93,15 +93,28 @@ export function readComposeDirectory(
   };
 }
 
+/**
+ * For commands that connect. A project without Git and without a cluster may use one of a directory above it. That directory may be
+ * unrelated, such as the home directory, so the project's `compose up` and `compose down` leave its cluster alone.
+ */
+export function readReachableDirectory(startDirectory: string, all: readonly Container[]): ComposeDirectory {
+  const own = readComposeDirectory(startDirectory, all);
+  const [above] = pathAboveProject(canonicalPathOf(startDirectory));
+  return above === undefined || own.declared !== undefined || own.containers.length > 0
+    ? own
+    : readComposeDirectory(above, all);
+}
+
 /** Whether it has datacenters. Commands that did not ask for Compose call this, so it starts no program without a reason. */
 export function hasComposeCluster(startDirectory: string): boolean {
-  const mayHaveFile = searchPathOf(canonicalPathOf(startDirectory)).some(
+  const start = canonicalPathOf(startDirectory);
+  const mayHaveFile = [...searchPathOf(start), ...pathAboveProject(start)].some(
     (it) => listYamlFiles(it).length > 0 || namedFilesIn(it).length > 0,
   );
   const all = mayHaveFile ? listContainers(startDirectory, ENGINE_LOOKUP_TIMEOUT_MS) : [];
   return (
     all.some((it) => it.isDatacenter) &&
-    readComposeDirectory(startDirectory, all).containers.some((it) => it.isDatacenter)
+    readReachableDirectory(startDirectory, all).containers.some((it) => it.isDatacenter)
   );
 }
 
@@ -123,6 +136,12 @@ function searchPathOf(start: string): readonly string[] {
   const upwards = directoriesUpwards(start);
   const root = upwards.find((it) => existsSync(join(it, ".git"))) ?? upwards.findLast(isProject);
   return root === undefined ? upwards : upwards.slice(0, upwards.indexOf(root) + 1);
+}
+
+/** Empty in a Git checkout. */
+function pathAboveProject(start: string): readonly string[] {
+  const searched = searchPathOf(start);
+  return searched.some((it) => existsSync(join(it, ".git"))) ? [] : directoriesUpwards(start).slice(searched.length);
 }
 
 function locate(start: string, program: string | undefined, containers: readonly Container[]): Location {

@@ -19,7 +19,12 @@ interface Cluster {
 }
 
 interface Layout {
-  readonly starts: { readonly path: string; readonly typed: string; readonly cluster: Cluster | null }[];
+  readonly starts: {
+    readonly path: string;
+    readonly typed: string;
+    readonly cluster: Cluster | null;
+    readonly reached: Cluster | null;
+  }[];
   readonly containers: object[];
 }
 
@@ -45,7 +50,11 @@ function drawLayout(root: string, seed: number): Layout {
     layout.containers.push(...(way === "down" ? [] : [inspectedOf({ project, file, directory: spell(path) })]));
     return { path, project, isStarted: way !== "down" };
   };
-  const descend = (parent: string, above: { cluster: Cluster | null; isInProject: boolean }, depth: number): void => {
+  const descend = (
+    parent: string,
+    above: { cluster: Cluster | null; reached: Cluster | null; isInProject: boolean },
+    depth: number,
+  ): void => {
     const name = `d${count++}`;
     const path = join(parent, name);
     const marker = pick(".git", "package.json", "package.json", "deno.json", "notes.txt", "notes.txt");
@@ -54,12 +63,13 @@ function drawLayout(root: string, seed: number): Layout {
     const isInProject = above.isInProject || marker !== "notes.txt";
     const inherited = marker === ".git" || isInProject !== above.isInProject ? null : above.cluster;
     const cluster = pick(true, false, false) ? addCluster(path, name) : inherited;
-    layout.starts.push({ path, typed: spell(path), cluster });
+    const reached = cluster ?? (marker === ".git" ? null : above.reached);
+    layout.starts.push({ path, typed: spell(path), cluster, reached });
     for (let left = depth < DEPTH ? pick(1, 2) : 0; left > 0; left--) {
-      descend(path, { cluster, isInProject }, depth + 1);
+      descend(path, { cluster, reached, isInProject }, depth + 1);
     }
   };
-  descend(root, { cluster: null, isInProject: false }, 0);
+  descend(root, { cluster: null, reached: null, isInProject: false }, 0);
   return layout;
 }
 
@@ -88,7 +98,7 @@ for (let seed = first; seed <= last; seed++) {
     const stub = `case $1 in ps) printf 'id\\t\\n';; inspect) echo '${JSON.stringify(containers)}';; *) exit 1;; esac`;
     writeFileSync(join(root, "docker"), `#!/bin/sh\n${stub}\n`, { mode: 0o755 });
     vi.stubEnv("PATH", root);
-    for (const { path, typed, cluster } of starts) {
+    for (const { path, typed, cluster, reached } of starts) {
       const directory = readComposeDirectory(typed);
       const found = {
         startsIn: directory.path,
@@ -99,8 +109,8 @@ for (let seed = first; seed <= last; seed++) {
       expect(found, `${path} as ${typed}`).toEqual({
         startsIn: cluster?.path ?? path,
         removes: cluster?.isStarted ? [cluster.project] : [],
-        connectsTo: cluster?.project ?? "kvorum",
-        isDefault: cluster?.isStarted ?? false,
+        connectsTo: reached?.project ?? "kvorum",
+        isDefault: reached?.isStarted ?? false,
       });
     }
   });
