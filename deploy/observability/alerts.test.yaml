@@ -108,6 +108,9 @@ tests:
       - { series: 'kvorum_applied_index{job="kvorum",instance="b"}', values: "90+100x30" }
       - { series: 'kvorum_commit_index{job="kvorum",instance="a"}', values: "0+50x30" }
       - { series: 'kvorum_commit_index{job="kvorum",instance="b"}', values: "100+100x30" }
+      # Ten minutes late on purpose.
+      - { series: 'kvorum_applied_index{job="kvorum",instance="c"}', values: "0x9 90+100x20" }
+      - { series: 'kvorum_held_entries{job="kvorum",instance="c"}', values: "90+100x9 1000x20" }
     alert_rule_test:
       - { alertname: KvorumReplicaBehind, eval_time: 5m, exp_alerts: [] }
       - alertname: KvorumReplicaBehind

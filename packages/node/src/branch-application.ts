@@ -8,7 +8,6 @@
 
 import { createHash } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { TOKEN_DATABASE } from "@kvorum/access";
 import { isTransient, KvorumError, type LogIndex, parseClientId, type Region, type Term } from "@kvorum/base";
 import { encodeKey, partsOfVersionstamp, singleKeyRange } from "@kvorum/keyspace";
 import {
@@ -20,6 +19,7 @@ import {
   type Gateway,
   type Operation,
   type Outcome,
+  TOKEN_DATABASE,
 } from "@kvorum/kv";
 import type { BranchApplyProgress } from "@kvorum/protocol";
 import type { BranchStore } from "@kvorum/replica";

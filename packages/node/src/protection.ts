@@ -72,6 +72,7 @@ export function createProtection(parts: ProtectionParts): Protection & { readonl
     state,
     gateway: { submit: (...call) => replica().submit(...call) },
     region: regionOf(config.topology, config.datacenter),
+    hasPendingRevocation: (key) => replica().hasPendingRevocation(key),
   });
   const guard = new TokenGuard({
     rootToken,

@@ -50,3 +50,30 @@ test("age: a read that misses a write on its way reports at least the time since
   expect(value).toBeNull();
   expect(provenance.ageMs).toBeGreaterThanOrEqual(80);
 });
+
+test.each([6_000, 3_600_000])("age: it keeps growing at a replica that is cut off for %i ms", async (cutMs) => {
+  await using cluster = await createCluster("deploy");
+  await cluster.advance(1_000);
+  cluster.partition("asia-southeast1");
+  await cluster.client("us-east4").set(["price"], 12);
+  await cluster.advance(cutMs);
+  const { provenance } = await cluster.client("asia-southeast1").get(["price"], EVENTUAL);
+  expect(provenance.ageMs).toBeGreaterThanOrEqual(cutMs);
+  expect(provenance.ageMs).toBeLessThan(cutMs + 1_500);
+});
+
+test.each([1, 2, 3])("age: the former primary region keeps up during a planned failover (seed %i)", async (seed) => {
+  await using cluster = await createCluster("deploy", { seed });
+  const [writer, reader] = [cluster.client("europe-west3"), cluster.client("us-east4")];
+  const acknowledgedAtMs: number[] = [];
+  const stalenessesMs: number[] = [];
+  const failover = cluster.sleepUntil(cluster.nowMs + 1_000).then(() => cluster.failover("europe-west3"));
+  for (const endMs = cluster.nowMs + 8_000; cluster.nowMs < endMs; await cluster.sleepUntil(cluster.nowMs + 50)) {
+    const { value } = await reader.get<number>(["count"], EVENTUAL);
+    stalenessesMs.push(cluster.nowMs - (acknowledgedAtMs[value ?? 0] ?? cluster.nowMs));
+    await writer.set(["count"], acknowledgedAtMs.length + 1);
+    acknowledgedAtMs.push(cluster.nowMs);
+  }
+  await failover;
+  expect(Math.max(...stalenessesMs)).toBeLessThan(700);
+});

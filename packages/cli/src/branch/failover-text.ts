@@ -1,7 +1,8 @@
 // Formats a failover's result: the primary regions, how long writes were unavailable, and what was lost.
-import { TOKEN_DATABASE } from "@kvorum/access";
+
 import { counted, formatSeconds } from "@kvorum/base";
 import type { Failover } from "@kvorum/cluster";
+import { TOKEN_DATABASE } from "@kvorum/kv";
 import { LOST_KEYS_SHOWN_MAX } from "../limits.ts";
 import type { Paint } from "../output/paint.ts";
 import { keyDocument } from "./command-document.ts";

@@ -1,4 +1,5 @@
 // kvorum backup: writes the full state of one replica to a file.
+
 import { mkdirSync } from "node:fs";
 import { join, sep } from "node:path";
 import { type WrittenBackup, writeBackup } from "@kvorum/backup";
@@ -15,6 +16,7 @@ import {
   withAdmin,
 } from "@kvorum/launchers";
 import type { StateChunk, StatePosition } from "@kvorum/protocol";
+import { caughtUpIndexOf } from "@kvorum/replica";
 import { tuneGarbageCollector } from "@kvorum/runtime";
 import { findStats, resolveOutputPath, STDOUT_PATH } from "@kvorum/runtime/files";
 import type { Command } from "commander";
@@ -79,7 +81,7 @@ async function chooseNode(record: ClusterRecord, named: string | undefined): Pro
   }
   const { leader, datacenters } = await readClusterStatus(record);
   const [furthest] = ofOneHistory(datacenters.flatMap(({ node }) => node ?? [])).toSorted(
-    (a, b) => b.epoch - a.epoch || b.appliedIndex - a.appliedIndex,
+    (a, b) => b.epoch - a.epoch || caughtUpIndexOf(b) - caughtUpIndexOf(a),
   );
   const chosen = leader ?? furthest?.datacenter;
   if (chosen === undefined) {

@@ -93,5 +93,5 @@ export { historyNumberOf, isSameHistory } from "./state/same-history.ts";
 export type { StateReader, StateTable, StateWriter } from "./state/state-access.ts";
 export { dueTimers, firstDueAtMs } from "./state/timers.ts";
 export { validateConsistency, validateOperation, validateRanges } from "./validation/validate.ts";
-export { validateDatabaseName } from "./validation/validate-database.ts";
+export { TOKEN_DATABASE, validateDatabaseName } from "./validation/validate-database.ts";
 export { validateAtomicWrite } from "./validation/validate-write.ts";

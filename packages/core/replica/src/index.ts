@@ -84,7 +84,9 @@ export { type Restore, restoreStores } from "./operator/restore.ts";
 export type { StorageStatus } from "./operator/status.ts";
 export {
   type CatchUpStatus,
+  caughtUpIndexOf,
   type Divergence,
+  hasDelayBegun,
   historyForClients,
   isReadyForClients,
   type ReplicaStatus,

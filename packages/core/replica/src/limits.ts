@@ -153,6 +153,9 @@ export const SHIP_SUBSCRIPTION_IDLE_MS_MAX = 10_000;
 /** Maximum number of learners per source. */
 export const SHIP_SUBSCRIPTIONS_MAX = 64;
 
+/** A delayed learner applies its held entries in this many groups per delay. That bounds its memory, and adds at most 0.025% to the delay. */
+export const HELD_GROUPS_MAX = 4_000;
+
 /** Entries whose commit time is retained: more than six seconds of shipping delay at 10,000 entries a second. */
 export const COMMIT_TIMES_KEPT = 65_536;
 /** Entries for which a voter retains cumulative byte totals: as many as have a commit time. */
@@ -256,7 +259,7 @@ export const PEER_HEARTBEAT_IDLE_INTERVAL_MS = 2000;
 export const DIGEST_GRACE_MS = 3 * PEER_HEARTBEAT_INTERVAL_MS;
 
 /**
- * Age proofs waiting for apply: 25 s of lag at one per heartbeat. While the queue is full, a proof replaces the newest.
+ * Age proofs waiting for apply: 25 s of lag at one per heartbeat, beyond a deliberate delay. While the queue is full, a proof replaces the newest.
  */
 export const AGE_PROOFS_PENDING_MAX = 256;
 /** Every shipped entry may bring a proof. Beyond this many, one per heartbeat is kept, so that the queue lasts that long. */
@@ -291,6 +294,8 @@ export const REGION_LEASE_ACQUIRE_MS_MAX = 2_000;
  * messages will come.
  */
 export const SILENT_ELECTION_TIMEOUTS = 2;
+/** A voter that has seen its own removal waits only this many heartbeats: a message still in flight would make a learner vote again. */
+export const REMOVED_VOTER_SILENT_HEARTBEATS = 1.5;
 /** How long a blank voter waits for the other datacenters when only a majority of blank voters has responded, in ms. */
 export const BLANK_START_GRACE_MS = 2_000;
 /** A new epoch is announced to learners this long after its voters, in ms (announcements.ts, announceToVoters). */

@@ -1,9 +1,8 @@
 // The entry point for client operations of every protocol. Each operation is authorized separately, so revoking or
 // expiring a token ends its open streams and watches.
-import { failedOutcome, type Gateway, type Outcome } from "@kvorum/kv";
+import { failedOutcome, type Gateway, type Outcome, TOKEN_DATABASE } from "@kvorum/kv";
 import { coversDatabase, needOf } from "./grant.ts";
 import type { Authorization, Guard } from "./guard.ts";
-import { TOKEN_DATABASE } from "./token-table.ts";
 
 export function guardedGateway(gateway: Gateway, guard: Guard): Gateway {
   return {

@@ -21,4 +21,4 @@ export { ROOT_TOKEN_LENGTH_MIN, TOKEN_CACHE_MS } from "./limits.ts";
 export { expiryOfChain } from "./mutual-handshake.ts";
 export { hasPeerName, peerName } from "./peer-name.ts";
 export { createToken, findBearer, hashOfToken } from "./token.ts";
-export { type KeptToken, TOKEN_DATABASE, TokenTable } from "./token-table.ts";
+export { type KeptToken, TokenTable } from "./token-table.ts";

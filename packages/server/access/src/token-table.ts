@@ -13,13 +13,12 @@ import {
   readAppliedState,
   readRanges,
   type StateReader,
+  TOKEN_DATABASE,
   type TokenId,
 } from "@kvorum/kv";
 import { type Grant, validateTokenName } from "./grant.ts";
 import { TOKEN_COMMIT_TIMEOUT_MS, TOKENS_MAX } from "./limits.ts";
 import { TOKEN_HASH_BYTES } from "./token.ts";
-
-export const TOKEN_DATABASE = "@tokens";
 
 export interface KeptToken {
   readonly grant: Grant;
@@ -35,6 +34,8 @@ export interface TokenTableOptions {
   /** The replica itself, without a guard. */
   readonly gateway: Gateway;
   readonly region: Region;
+  /** Whether the replica has received the deletion of this key, and not applied it yet. */
+  readonly hasPendingRevocation: (key: Uint8Array) => boolean;
 }
 
 const RECORD_VERSION = 1;
@@ -47,7 +48,8 @@ export class TokenTable {
   }
 
   find(name: string): StoredToken | undefined {
-    return this.#read(singleKeyRange(encodeKey([name])))[0];
+    const key = encodeKey([name]);
+    return this.#options.hasPendingRevocation(key) ? undefined : this.#read(singleKeyRange(key))[0];
   }
 
   /**

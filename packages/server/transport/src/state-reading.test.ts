@@ -18,7 +18,10 @@ function filledStores(): Stores {
 }
 
 function optionsFor({ state }: Stores, status: object): Parameters<typeof readState>[0] {
-  const replica = { status: { appliedIndex: 7, diverged: null, ...status } } as unknown as Replica;
+  const replica = {
+    status: { appliedIndex: 7, diverged: null, ...status },
+    applyHeldEntries: () => false,
+  } as unknown as Replica;
   return { cluster: "test", datacenter: parseDatacenterId("dc-a"), state, replica };
 }
 

@@ -23,7 +23,7 @@ export interface StateReadingOptions {
   readonly cluster: string;
   readonly datacenter: DatacenterId;
   readonly state: Pick<StateStore, "openSnapshot" | "rowsEstimated">;
-  readonly replica: Pick<Replica, "status">;
+  readonly replica: Pick<Replica, "status" | "applyHeldEntries">;
   /** The destinations to which the cluster is archived. */
   readonly archives?: readonly string[];
   /** How long the reader may take for one chunk. */
@@ -43,6 +43,9 @@ export async function* readState({
   archives = [],
   idleMsMax = SNAPSHOT_IDLE_MS_MAX,
 }: StateReadingOptions): AsyncGenerator<StateChunk> {
+  while (replica.applyHeldEntries()) {
+    await nextIteration();
+  }
   assertStateReadable(datacenter, replica.status);
   const running = RUNNING.get(state) ?? new Set();
   RUNNING.set(state, running);

@@ -2,6 +2,9 @@
 import { DATABASE_NAME_PATTERN } from "../limits.ts";
 import { refuse } from "../operations/refuse.ts";
 
+/** Holds the access tokens. The name is invalid, so that no client can address it. */
+export const TOKEN_DATABASE = "@tokens";
+
 /**
  * An absent or empty name means the default database.
  * @throws KvorumError invalid_argument — an invalid database name

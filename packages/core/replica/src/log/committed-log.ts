@@ -7,6 +7,8 @@ export interface CommittedLog {
   readonly shippableIndex: LogIndex;
   /** Highest index that is committed and durable here: may be applied. Invariant: applicableIndex ≤ shippableIndex. */
   readonly applicableIndex: LogIndex;
+  /** The last applicable entry that no deliberate delay holds back. Invariant: dueIndex ≤ applicableIndex. */
+  readonly dueIndex: LogIndex;
   /** Highest index known to be committed anywhere. Invariant: shippableIndex ≤ commitIndex. */
   readonly commitIndex: LogIndex;
   readonly lastIndex: LogIndex;

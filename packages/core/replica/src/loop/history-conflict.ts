@@ -123,7 +123,7 @@ export class HistoryConflict {
   /** No leader will tell this replica which entries were committed, and a backup must contain every acknowledged write. */
   #applyWholeLog(): void {
     const { log, applier } = this.#options;
-    const whole = { applicableIndex: log.lastIndex, entries: log.slice.bind(log) };
+    const whole = { dueIndex: log.lastIndex, entries: log.slice.bind(log) };
     while (applier.behind(whole)) {
       applier.applyNext(whole, { recordsUndo: false });
     }

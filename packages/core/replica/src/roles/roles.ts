@@ -22,6 +22,7 @@ import type { HistoryGate } from "../history/history-gate.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import { configurationsIn } from "../log/configurations.ts";
 import { hardStateOfVoter } from "../log/hard-state.ts";
+import type { HeldEntriesOptions } from "../log/held-entries.ts";
 import type { ReadFloor } from "../log/read-floor.ts";
 import type { SerialLog } from "../log/serial-log.ts";
 import type { ReplicaObserver } from "../observer.ts";
@@ -52,7 +53,7 @@ export type RoleChange =
   /** A snapshot was received. */
   | { readonly kind: "install"; readonly base: LogBase; readonly install: StateInstall };
 
-export interface RolesOptions {
+export interface RolesOptions extends Pick<HeldEntriesOptions, "delayMs" | "logAsOfMs"> {
   readonly self: DatacenterId;
   readonly membership: Membership;
   readonly timing: RaftTiming;

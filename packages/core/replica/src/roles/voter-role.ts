@@ -33,7 +33,12 @@ import {
   type ReadTicket,
 } from "@kvorum/raft";
 import type { RpoLedger } from "../cluster/rpo-ledger.ts";
-import { COMMIT_TIMES_KEPT, IDLE_AFTER_WRITE_MS, SILENT_ELECTION_TIMEOUTS } from "../limits.ts";
+import {
+  COMMIT_TIMES_KEPT,
+  IDLE_AFTER_WRITE_MS,
+  REMOVED_VOTER_SILENT_HEARTBEATS,
+  SILENT_ELECTION_TIMEOUTS,
+} from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import type { CommittedLog } from "../log/committed-log.ts";
 import type { SerialLog } from "../log/serial-log.ts";
@@ -106,6 +111,10 @@ export class VoterRole implements CommittedLog {
   readonly #echoes = new Map<DatacenterId, TimestampEcho>();
   /** When this leader appended the latest of its entries that is committed. A majority still followed it after that. */
   #committedAppendAtMs = Number.NEGATIVE_INFINITY;
+  /** False while a joining voter has yet to receive the configuration that names it. */
+  #wasListed = false;
+  /** When this voter becomes a learner unless a leader contacts it; infinite while it has no reason to. */
+  #leavesAtMs = Number.POSITIVE_INFINITY;
 
   constructor(options: VoterRoleOptions) {
     this.#options = options;
@@ -209,8 +218,13 @@ export class VoterRole implements CommittedLog {
     return createInstantMs(Math.max(confirmedAtMs, isAlone ? now : this.#committedAppendAtMs));
   }
 
+  /** A voter has no delay. */
+  get dueIndex(): LogIndex {
+    return this.applicableIndex;
+  }
+
   get wakeAtMs(): InstantMs {
-    return this.#raft.wakeAtMs;
+    return createInstantMs(Math.min(this.#raft.wakeAtMs, this.#leavesAtMs));
   }
 
   /** The leader is up to date as of now; a follower as of the latest leader report that it has caught up with. */
@@ -252,15 +266,28 @@ export class VoterRole implements CommittedLog {
 
   /**
    * Whether this voter should become a learner: the committed configuration excludes it, and no leader has contacted it
-   * for a long time.
+   * for a while. It gets no entries meanwhile, so the wait is long only if it may be joining.
    */
   isLeftBehind(now: InstantMs): boolean {
-    const isSilent = now - this.#leaderHeardAtMs > SILENT_ELECTION_TIMEOUTS * this.#options.timing.electionTimeoutMs;
-    if (!isSilent || this.isLeader) {
+    const { id, timing } = this.#options;
+    const isListed = isVoter(this.#raft.configuration, id);
+    this.#wasListed ||= isListed;
+    this.#leavesAtMs = Number.POSITIVE_INFINITY;
+    if (isListed || this.isLeader) {
       return false;
     }
     const { configuration, configurationIndex, commitIndex } = this.status;
-    return !isJoint(configuration) && configurationIndex <= commitIndex && !isVoter(configuration, this.#options.id);
+    if (isJoint(configuration) || configurationIndex > commitIndex) {
+      return false;
+    }
+    const silenceMs = this.#wasListed
+      ? REMOVED_VOTER_SILENT_HEARTBEATS * timing.heartbeatIntervalMs
+      : SILENT_ELECTION_TIMEOUTS * timing.electionTimeoutMs;
+    if (now >= this.#leaderHeardAtMs + silenceMs) {
+      return true;
+    }
+    this.#leavesAtMs = this.#leaderHeardAtMs + silenceMs;
+    return false;
   }
 
   learnCommitTimes(message: CommitReport): void {

@@ -1,7 +1,8 @@
 // `kvorum datacenter add` and `remove`, on any cluster. Each command can be run again after an interruption.
+
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { type Configuration, membersOf } from "@kvorum/raft";
-import { type DesiredConfiguration, findLeader, nextConfigurationMove } from "@kvorum/replica";
+import { caughtUpIndexOf, type DesiredConfiguration, findLeader, nextConfigurationMove } from "@kvorum/replica";
 import type { ClusterNodeStatus, Run } from "../cluster.ts";
 import { LEADERLESS_MS_MAX, VOTERS_TO_LOSE_ONE_MIN } from "../limits.ts";
 import { findNewest } from "../operator/find-newest.ts";
@@ -170,7 +171,7 @@ export function nextUntilApplied(
 ): NextStep {
   const status = statuses.find((candidate) => candidate.datacenter === datacenter);
   // A removed member that returns may have applied more entries than the cluster, on an abandoned branch.
-  if (status?.removal === null && status.appliedIndex >= targetIndex) {
+  if (status?.removal === null && caughtUpIndexOf(status) >= targetIndex) {
     return { kind: "done" };
   }
   const reached = status === undefined ? "it does not answer yet" : `entry ${status.appliedIndex} of ${targetIndex}`;

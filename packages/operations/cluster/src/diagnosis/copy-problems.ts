@@ -1,7 +1,8 @@
 // What `status` and `doctor` say when the copies of one history disagree, after disks were lost, rolled back or cloned.
+
 import type { DatacenterId } from "@kvorum/base";
 import { membersOf } from "@kvorum/raft";
-import { findLeader, type PeerConflict, RAFT_TIMING } from "@kvorum/replica";
+import { caughtUpIndexOf, findLeader, type PeerConflict, RAFT_TIMING } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
 import { findNewest } from "../operator/find-newest.ts";
 import { isStoppedByHistory } from "../operator/histories.ts";
@@ -80,7 +81,7 @@ function forkedCopies(nodes: readonly ClusterNodeStatus[], { clusterFlag }: Comm
           ({ node, peer }) => (node === name && peer === datacenter) || (peer === name && node === datacenter),
         ),
       )
-      .toSorted((a, b) => b.appliedIndex - a.appliedIndex);
+      .toSorted((a, b) => caughtUpIndexOf(b) - caughtUpIndexOf(a));
   const sides = [opposedTo(first.node), opposedTo(first.peer)];
   const describe = (side: readonly ClusterNodeStatus[]): string => {
     const atMs = side[0]?.history?.lastCommitAtMs;

@@ -1,8 +1,10 @@
 // What `status` and `doctor` say about histories: several of them, a provisional cluster, and nodes that have lost their data.
+
 import { formatBytes } from "@kvorum/base";
 import { isSameHistory } from "@kvorum/kv";
 import { membersOf } from "@kvorum/raft";
 import type { HistorySummary } from "@kvorum/replica";
+import { caughtUpIndexOf } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
 import { groupByHistory, isStoppedByHistory } from "../operator/histories.ts";
 import { findCopyProblem } from "./copy-problems.ts";
@@ -73,7 +75,7 @@ function severalHistories(nodes: readonly ClusterNodeStatus[], { clusterFlag }: 
   const listed = `different histories ignore each other: ${histories.map(describeHistory).join("; ")}`;
   const stopped = nodes
     .filter(isStoppedByHistory)
-    .toSorted((a, b) => b.term - a.term || b.appliedIndex - a.appliedIndex);
+    .toSorted((a, b) => b.term - a.term || caughtUpIndexOf(b) - caughtUpIndexOf(a));
   const [newest] = stopped;
   // Release 0.3.0 also stops a node that has the only good copy, and reports no history.
   if (newest?.history) {

@@ -1,5 +1,5 @@
 // Advises giving up a node's data, but only if the statuses show that the cluster does not need that copy.
-import { findLeader } from "@kvorum/replica";
+import { caughtUpIndexOf, findLeader } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
 import { groupByHistory, isStoppedByHistory } from "../operator/histories.ts";
 
@@ -40,7 +40,7 @@ export function lostDirectoryAdvice(nodes: readonly ClusterNodeStatus[], cluster
   const [newest] = nodes
     .filter((node) => node.appliedIndex > 0 && (node.diverged === null || isStoppedByHistory(node)))
     .filter(({ history }) => lost.some((node) => node.history?.id === history?.id))
-    .toSorted((a, b) => b.epoch - a.epoch || b.appliedIndex - a.appliedIndex);
+    .toSorted((a, b) => b.epoch - a.epoch || caughtUpIndexOf(b) - caughtUpIndexOf(a));
   if (newest === undefined) {
     return `there is no state to save, so ${restart}`;
   }
@@ -49,7 +49,7 @@ export function lostDirectoryAdvice(nodes: readonly ClusterNodeStatus[], cluster
     : "start any node that is down, and run doctor again; if there is still no leader, run kvorum restore last-copy.backup --data restored (for a cluster on hosts, with its --cluster), stop all nodes, and start each on its restored directory";
   return [
     `keep ${listed} running, because deleted files last only as long as the process`,
-    `save the data up to entry ${newest.appliedIndex}: kvorum backup last-copy.backup --datacenter ${newest.datacenter}${clusterFlag}`,
+    `save the data up to entry ${caughtUpIndexOf(newest)}: kvorum backup last-copy.backup --datacenter ${newest.datacenter}${clusterFlag}`,
     "then, if the directory was only moved, stop the node, move it back and start the node",
     `otherwise ${otherwise}`,
   ].join("; ");

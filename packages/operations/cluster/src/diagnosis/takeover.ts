@@ -1,9 +1,10 @@
 // How the nodes that respond can serve again without the others: by a forced failover that waits for the old primary's lease; else by one
 // that relies on the operator's assertion (--primary-down); else by a backup and a restore. The claim's own rule decides whether a
 // failover can succeed.
+
 import type { DatacenterId, Region } from "@kvorum/base";
 import { type Member, membersOf, votersOf } from "@kvorum/raft";
-import { canClaimSucceed, findLeader } from "@kvorum/replica";
+import { canClaimSucceed, caughtUpIndexOf, findLeader } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
 import { VOTERS_TO_LOSE_ONE_MIN } from "../limits.ts";
 import { findNewest } from "../operator/find-newest.ts";
@@ -47,7 +48,9 @@ export function planTakeover(
     .filter(({ appliedIndex, diverged }) => appliedIndex > 0 && diverged === null)
     .toSorted(
       (a, b) =>
-        Number(a.removal !== null) - Number(b.removal !== null) || b.epoch - a.epoch || b.appliedIndex - a.appliedIndex,
+        Number(a.removal !== null) - Number(b.removal !== null) ||
+        b.epoch - a.epoch ||
+        caughtUpIndexOf(b) - caughtUpIndexOf(a),
     );
   const failover = newest && planFailover({ nodes, newest, silent }, context, options);
   return failover ?? (source === undefined ? null : { kind: "restore", source: source.datacenter, silent });
