@@ -152,6 +152,17 @@ export const SEQUENCE = {
   remedyAttemptsMax: 4,
 } as const;
 
+/** Deliberate delays of regions, in virtual ms. */
+export const DELAYS = {
+  /** The share of the runs that have any, and in those the share of the regions. The primary's takes effect after a failover. */
+  runShare: 0.4,
+  regionShare: 0.7,
+  /** From less than a link's delay to more than the region lease. A run waits for it whenever the replicas must agree. */
+  ofRunsMs: [30, 400, 2_000, 12_000],
+  /** No command and no remedy may wait for a delay, so the longest is drawn too. */
+  ofSequencesMs: [400, 2_000, 12_000, 600_000, 600_000],
+} as const;
+
 /** A bad quartz is off by 0.01 %, a virtual machine's clock under load by ten times that. */
 export const DRIFT_SHARE_MAX = 0.001;
 

@@ -1,6 +1,8 @@
 // The workload drivers, the probes and the script of a run, with their clients. They are opened and closed together.
+
 import { type ClientId, createPrng, type DatacenterId, KvorumError, type Prng, parseRegion } from "@kvorum/base";
 import type { Cluster, ClusterKv } from "@kvorum/cluster";
+import { longestDelayMsOf } from "@kvorum/wan";
 import { OPERATION_TIMEOUT_MS, UNSCALED } from "../limits.ts";
 import { AvailabilityProbe } from "../probe/availability-probe.ts";
 import { VisibilityProbe } from "../probe/visibility-probe.ts";
@@ -164,6 +166,7 @@ export class Participants {
       random: isSampled ? withContinuedStreams(random) : random,
       preloadShare: preloadShareOf(scenario),
       primaryRegion: cluster.topology.primaryRegion,
+      longestDelayMs: longestDelayMsOf(cluster.topology),
       signal,
       openClient: (request) => this.#open(request, role),
       functions: this.script?.functions,

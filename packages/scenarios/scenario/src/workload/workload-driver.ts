@@ -27,6 +27,8 @@ export interface WorkloadContext {
   /** This workload's own seeded random stream. */
   readonly random: Prng;
   readonly primaryRegion: Region;
+  /** The longest deliberate delay of a region, in ms. Default: 0. */
+  readonly longestDelayMs?: number;
   /** Aborted when the run stops early. */
   readonly signal: AbortSignal;
   /** The run closes any client that the driver leaves open. @throws KvorumError unreachable, deadline_exceeded */

@@ -3,7 +3,7 @@
 import { type DatacenterId, mustExist } from "@kvorum/base";
 import { encodeKey } from "@kvorum/keyspace";
 import type { Operation } from "@kvorum/kv";
-import type { Replica } from "@kvorum/replica";
+import { caughtUpIndexOf, type Replica } from "@kvorum/replica";
 import { CATCH_UP } from "../limits.ts";
 import type { Violation } from "../trace/violation.ts";
 import type { SimulatedWorld } from "../world/world.ts";
@@ -95,5 +95,5 @@ export async function checkCatchUpRate({
 
 /** Of the slowest, in entries. */
 function backlogOf(replicas: readonly Replica[], leader: Replica): number {
-  return leader.status.commitIndex - Math.min(...replicas.map(({ status }) => status.appliedIndex));
+  return leader.status.commitIndex - Math.min(...replicas.map(({ status }) => caughtUpIndexOf(status)));
 }

@@ -7,7 +7,7 @@ import { LOG_INDEX_MAX, mustExist, type Prng } from "@kvorum/base";
 import { drawOne } from "@kvorum/cluster";
 import { encodeKey, partsOfVersionstamp } from "@kvorum/keyspace";
 import type { Consistency, Outcome } from "@kvorum/kv";
-import { findLeader, type ReplicaStatus } from "@kvorum/replica";
+import { caughtUpIndexOf, findLeader, type ReplicaStatus } from "@kvorum/replica";
 import type { SimDatacenter } from "@kvorum/sim-cluster";
 import { CATCH_UP, PROGRESS } from "../limits.ts";
 import type { Violation } from "../trace/violation.ts";
@@ -68,7 +68,7 @@ export class BacklogCheck {
   /** The leader's commit index over time. */
   readonly #commits: { readonly atMs: number; readonly index: number }[] = [];
   readonly #behind: readonly SimDatacenter[];
-  /** The most that the region's slowest learner was seen to have applied. */
+  /** The most that the region's slowest learner was seen to have applied, or to hold back on purpose. */
   #appliedIndex = 0;
 
   /** Precondition: the replicas agree, and the log has space for the backlog. */
@@ -112,7 +112,7 @@ export class BacklogCheck {
     const { cluster, time, timeline } = this.#world;
     for (; !isDone(); await time.advance(PROGRESS.writeIntervalMs)) {
       const leader = this.#leader;
-      const applied = this.#behind.map(({ status }) => status?.appliedIndex ?? 0);
+      const applied = this.#behind.map(({ status }) => (status === null ? 0 : caughtUpIndexOf(status)));
       this.#appliedIndex = Math.max(this.#appliedIndex, Math.min(...applied));
       if (leader !== undefined) {
         this.#commits.push({ atMs: timeline.nowMs, index: leader.commitIndex });

@@ -5,7 +5,7 @@ import { drawOne } from "@kvorum/cluster";
 import type { SimDatacenter } from "@kvorum/sim-cluster";
 import { RECOVERY } from "../limits.ts";
 import { type RecoveryRun, ViolationError } from "./recovery-run.ts";
-import { holds, WriteLoad } from "./write-load.ts";
+import { hasReceived, holds, WriteLoad } from "./write-load.ts";
 
 /** Precondition: there are two regions, and the voters are those of one. */
 export async function wipeRegion(run: RecoveryRun): Promise<void> {
@@ -19,7 +19,7 @@ export async function wipeRegion(run: RecoveryRun): Promise<void> {
   const target = drawOne(random, survivors).region;
   // A claim need not ask every region, but it asks its own.
   const surviving = run.load.acknowledged.filter((write) =>
-    survivors.some((node) => node.region === target && holds(node, write)),
+    survivors.some((node) => node.region === target && hasReceived(node, write)),
   );
   run.updateSettings({ mayBootstrap });
   await Promise.all(wiped.map((node) => node.wipe()));

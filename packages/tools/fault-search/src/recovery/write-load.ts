@@ -1,6 +1,6 @@
 // The load during a recovery procedure: SDK clients that each write new keys and read them back, and a record of what was acknowledged.
-import { type DatacenterId, KvorumError, type Region, successorOf } from "@kvorum/base";
-import { encodeKey } from "@kvorum/keyspace";
+import { bytesToHex, type DatacenterId, KvorumError, type Region, successorOf } from "@kvorum/base";
+import { encodeKey, parseVersionstampHex, partsOfVersionstamp } from "@kvorum/keyspace";
 import { readRanges } from "@kvorum/kv";
 import { Kv } from "@kvorum/sdk";
 import type { SimCluster, SimDatacenter } from "@kvorum/sim-cluster";
@@ -74,4 +74,16 @@ export function holds({ process }: SimDatacenter, { key }: Pick<AcknowledgedWrit
   const start = encodeKey([key]);
   const range = { start, end: successorOf(start), limit: 1, reverse: false };
   return process?.stores.state.read((reader) => readRanges(reader, [range])[0]?.length === 1) === true;
+}
+
+/** Like `holds`, or the write is among the log entries that a delayed learner holds back. A failover or a backup must keep those too. */
+export function hasReceived(node: SimDatacenter, write: Pick<AcknowledgedWrite, "key" | "versionstamp">): boolean {
+  const { index } = partsOfVersionstamp(parseVersionstampHex(write.versionstamp));
+  const { appliedIndex = 0, heldEntries = 0 } = node.status ?? {};
+  const isHeld = index > appliedIndex && index <= appliedIndex + heldEntries;
+  const entry = isHeld ? node.process?.stores.log.entryAt(index) : undefined;
+  return (
+    holds(node, write) ||
+    (entry !== undefined && bytesToHex(entry.payload).includes(bytesToHex(encodeKey([write.key]))))
+  );
 }

@@ -11,6 +11,7 @@ export const CORPUS_PROBES: readonly string[] = [
   "commit_retried_unknown",
   "database_dropped",
   "disk_full_begun",
+  "entries_held",
   "epoch_promised",
   "failover_interrupted",
   "fault_bandwidth",

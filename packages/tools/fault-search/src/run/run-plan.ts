@@ -4,12 +4,20 @@
 // one changes the others as little as possible.
 
 import { createPrng, mustExist, type Prng } from "@kvorum/base";
+import { drawOne } from "@kvorum/cluster";
 import { DEFAULT_SETTINGS, OPERATIONS_OPEN_MAX, REGION_LEASE_MS_DEFAULT, type ReplicaSettings } from "@kvorum/replica";
 import type { ClockSettings } from "@kvorum/sim-cluster";
-import { createTopology, datacentersOf, findPreset, PRESET_NAMES, type Topology } from "@kvorum/wan";
+import {
+  createTopology,
+  datacentersOf,
+  findPreset,
+  PRESET_NAMES,
+  type Topology,
+  withReplicationDelays,
+} from "@kvorum/wan";
 import { drawFaults } from "../faults/fault-plan.ts";
 import type { TimedFault } from "../faults/timed-fault.ts";
-import { DATACENTERS_MAX, DRIFT_SHARE_MAX, REGIONS_MAX } from "../limits.ts";
+import { DATACENTERS_MAX, DELAYS, DRIFT_SHARE_MAX, REGIONS_MAX } from "../limits.ts";
 import { drawSequence, type Sequence } from "../sequences/sequence-plan.ts";
 import { drawWorkloads } from "../workloads/workload-plan.ts";
 import type { LoadPlan } from "../workloads/workload-runner.ts";
@@ -67,6 +75,7 @@ const MONOTONIC_OFFSET_MS_MAX = 10_000_000;
 export function drawRunPlan({ seed, safetyMs, topology: given, isSequence = false }: DrawOptions): RunPlan {
   const random = createPrng(seed, "plan");
   if (isSequence) {
+    const { topology, sequence } = drawSequence(random.stream("sequence"));
     return {
       seed,
       safetyMs,
@@ -74,10 +83,12 @@ export function drawRunPlan({ seed, safetyMs, topology: given, isSequence = fals
       workloads: [],
       faults: [],
       settings: drawSettings(random.stream("settings")),
-      ...drawSequence(random.stream("sequence")),
+      topology: withDrawnDelays(topology, DELAYS.ofSequencesMs, random.stream("delays")),
+      sequence,
     };
   }
-  const topology = given ?? drawTopology(random.stream("topology"));
+  const topology =
+    given ?? withDrawnDelays(drawTopology(random.stream("topology")), DELAYS.ofRunsMs, random.stream("delays"));
   return {
     seed,
     topology,
@@ -87,6 +98,11 @@ export function drawRunPlan({ seed, safetyMs, topology: given, isSequence = fals
     workloads: drawWorkloads(topology, random.stream("workloads")),
     faults: drawFaults(topology, safetyMs, random.stream("faults")),
   };
+}
+
+function withDrawnDelays(topology: Topology, choicesMs: readonly number[], random: Prng): Topology {
+  const share = random.float() < DELAYS.runShare ? DELAYS.regionShare : 0;
+  return withReplicationDelays(topology, () => (random.float() < share ? drawOne(random, choicesMs) : 0));
 }
 
 /** Bounds and leases short enough to matter within a run, or production's. */

@@ -1,5 +1,6 @@
 // One run of a plan: the safety phase, in which anything may fail; the liveness phase, in which everything is healed and the
 // cluster must serve and agree; the checks of the history; then the operator's recovery procedures.
+
 import {
   createEpoch,
   createLogIndex,
@@ -17,6 +18,7 @@ import type { StateReader, StateTable } from "@kvorum/kv";
 import type { StateStore } from "@kvorum/replica";
 import { isAbandoned } from "@kvorum/scenario/workloads";
 import type { SimDatacenter } from "@kvorum/sim-cluster";
+import { longestDelayMsOf } from "@kvorum/wan";
 import { checkCatchUpRate } from "../checkers/catch-up-rate.ts";
 import { checkRun, type FinalLog } from "../checkers/check-run.ts";
 import { CommittedLog } from "../checkers/committed-log.ts";
@@ -169,6 +171,9 @@ class Run {
     const areFaultsDone = this.#spawn(this.#faults.run(this.#plan.faults));
     this.#inspectRegularly();
     await this.#world.time.runUntil(this.#plan.safetyMs, () => this.#isOver);
+    if (cluster.statuses.some(({ heldEntries }) => heldEntries > 0)) {
+      this.#world.probes.hit("entries_held");
+    }
     this.#workloads.clients.heal();
     this.#spawn(this.#faults.healAll());
     const isLive =
@@ -275,7 +280,7 @@ class Run {
       return false;
     }
     this.#phase = phase;
-    const endAtMs = this.#world.timeline.nowMs + LIVENESS_MS_MAX;
+    const endAtMs = this.#world.timeline.nowMs + LIVENESS_MS_MAX + longestDelayMsOf(this.#plan.topology);
     await this.#world.time.runUntil(endAtMs, () => this.#isOver || isDone());
     return !this.#isOver && isDone();
   }

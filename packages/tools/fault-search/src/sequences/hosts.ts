@@ -3,7 +3,7 @@ import { type DatacenterId, mustExist } from "@kvorum/base";
 import type { Restore } from "@kvorum/replica";
 import { SimCluster, type SimClusterOptions, type SimDatacenter } from "@kvorum/sim-cluster";
 import type { DiskImage } from "@kvorum/storage";
-import { datacentersOf, votersOf } from "@kvorum/wan";
+import { datacentersOf, replicationDelayMsOf, votersOf, withReplicationDelays } from "@kvorum/wan";
 import { type HostEvent, type Sequence, topologyOfNames } from "./sequence-plan.ts";
 
 export class Hosts {
@@ -28,7 +28,10 @@ export class Hosts {
     const spares = steps.flatMap(({ kind, datacenters }, i) =>
       ["add", "promote", "rebuild", "clone"].includes(kind) ? datacenters.map((name) => `${name}-host${i + 1}`) : [],
     );
-    this.cluster = new SimCluster({ ...options, topology: topologyOfNames([...names, ...spares]) });
+    const places = withReplicationDelays(topologyOfNames([...names, ...spares]), (region) =>
+      replicationDelayMsOf(topology, region),
+    );
+    this.cluster = new SimCluster({ ...options, topology: places });
     this.#voters = votersOf(topology);
     for (const name of names) {
       this.listed.set(name, this.#provision(name));

@@ -167,7 +167,13 @@ export class SavedCopies {
   #findState(host: SimDatacenter): StateStore | undefined {
     const { status } = host;
     const isReadable = status !== null && status.appliedIndex > 0 && (status.diverged?.index ?? 0) === 0;
-    return isReadable && !this.#hosts.isolated.has(host) ? host.process?.stores.state : undefined;
+    if (!isReadable || this.#hosts.isolated.has(host)) {
+      return undefined;
+    }
+    while (host.replica?.applyHeldEntries()) {
+      // A node yields between the batches, which takes no virtual time.
+    }
+    return host.process?.stores.state;
   }
 }
 

@@ -4,7 +4,7 @@ import type { Failover } from "@kvorum/cluster";
 import { decodeKey, encodeKey, partsOfVersionstamp, type Versionstamp, versionstampToHex } from "@kvorum/keyspace";
 import type { SimDatacenter } from "@kvorum/sim-cluster";
 import { RECOVERY, SEQUENCE } from "../limits.ts";
-import { holds } from "../recovery/write-load.ts";
+import { hasReceived } from "../recovery/write-load.ts";
 import type { Violation } from "../trace/violation.ts";
 import type { Hosts } from "./hosts.ts";
 
@@ -46,7 +46,7 @@ export class ServiceChecker {
   }
 
   heldBy(host: SimDatacenter): readonly Write[] {
-    return this.acknowledged.filter((write) => holds(host, write));
+    return this.acknowledged.filter((write) => hasReceived(host, write));
   }
 
   /** A restore accepts the loss of all other writes. */
@@ -156,7 +156,7 @@ export class ServiceChecker {
       return;
     }
     const { running, hasDiskFault } = this.#hosts;
-    const holders = running.filter((other) => holds(other, write) && isOfOneHistory(host, other));
+    const holders = running.filter((other) => hasReceived(other, write) && isOfOneHistory(host, other));
     // A member may have received the write only when its source started again.
     const heldSinceMs = Math.max(write.atMs, ...holders.map(({ startedAtMs }) => startedAtMs));
     const holder = holders.find((other) => this.#hasReached(host, other, heldSinceMs));

@@ -1,4 +1,5 @@
 // Runs the scenario package's workloads through the phases of a simulation.
+
 import { createPrng } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
 import {
@@ -13,6 +14,7 @@ import {
   workloadSchema,
 } from "@kvorum/scenario/workloads";
 import { BadResource } from "@kvorum/sdk";
+import { longestDelayMsOf } from "@kvorum/wan";
 import type { Violation } from "../trace/violation.ts";
 import type { SimulatedWorld } from "../world/world.ts";
 import { ClientPool } from "./client-pool.ts";
@@ -52,6 +54,7 @@ export class WorkloadRunner {
         recorder: new RunRecorder({ phases: [], bucketMs: plan.safetyMs }),
         writes: new AcknowledgedWrites(),
         primaryRegion: world.cluster.topology.primaryRegion,
+        longestDelayMs: longestDelayMsOf(world.cluster.topology),
         openClient: (request) => this.clients.open(request, connections),
         blockClient: (client, durationMs) => this.clients.block(client, durationMs),
       });

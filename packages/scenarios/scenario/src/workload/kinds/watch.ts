@@ -1,11 +1,13 @@
 // One client writes a few keys and watchers elsewhere are notified. Measures latency, and checks order and delivery of
 // the last version. Watches may skip versions, but must not go backwards.
+
 import { formatCount, KvorumError, LOG_INDEX_MAX, mustExist, parseRegion, type Region } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
 import { type Check, requireExamined } from "@kvorum/report";
 import type { KvEntryMaybe, KvKey } from "@kvorum/sdk";
 import { z } from "zod";
 import { positiveDurationText, regionText } from "../../common-schema.ts";
+import { FINAL_CHECK_MS_MAX } from "../../limits.ts";
 import { lastVersionstampOf } from "../../recording/abandoned-branches.ts";
 import { epochOf } from "../../recording/acknowledged-writes.ts";
 import { acknowledge } from "../acknowledge.ts";
@@ -151,16 +153,17 @@ class WatchDriver extends WorkloadDriver<WatchOperation, WatchWorkload> {
   override async finish(isLost: IsLost): Promise<void> {
     this.#isLost = isLost;
     const { wakeUpWithinMs, consistency } = this.workload;
+    const delayMs = consistency === "strong" ? 0 : (this.context.longestDelayMs ?? 0);
     const isCurrent = (): boolean => this.#missedLast === 0;
     await waitUntil(this.context, isCurrent);
     // The first write replaces long polls that faults have lost. The second must wake the watchers before their polls time out.
-    for (const timeoutMs of wakeUpWithinMs === undefined ? [] : [undefined, wakeUpWithinMs]) {
+    for (const timeoutMs of wakeUpWithinMs === undefined ? [] : [FINAL_CHECK_MS_MAX, wakeUpWithinMs]) {
       await waitUntil(this.context, () => this.#write({ keyNumber: 0, sequence: 0 }).then(() => true)).catch(
         (thrown: unknown) => {
           this.#watchFailure ??= KvorumError.from(thrown);
         },
       );
-      await waitUntil(this.context, isCurrent, timeoutMs);
+      await waitUntil(this.context, isCurrent, timeoutMs + delayMs);
     }
     // After a forced failover an eventual watch starts over at any replica; the others only leave what was lost.
     const mayGoBack = (from: string): boolean =>
