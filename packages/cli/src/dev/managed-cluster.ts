@@ -12,7 +12,7 @@ import {
   removeCluster,
   removePointers,
 } from "@kvorum/launchers";
-import type { Topology } from "@kvorum/wan";
+import { describeDelays, type Topology } from "@kvorum/wan";
 import type { CliContext } from "../frame/cli-context.ts";
 import { DATA_DIRECTORY_DEFAULT } from "./limits.ts";
 
@@ -43,7 +43,7 @@ export async function startManagedCluster(
     if (named === resolve(context.directory, DATA_DIRECTORY_DEFAULT)) {
       await linkDataDirectory(named, basename(context.directory));
     }
-    const { record } = await launchCluster({
+    const { record, status, ignored } = await launchCluster({
       startDirectory: context.directory,
       topology,
       dataDirectory,
@@ -57,6 +57,10 @@ export async function startManagedCluster(
       onProgress: progress.show,
       onRecord: (started) => onKillable(() => killNow(started)),
     });
+    progress.clear();
+    for (const note of [...ignored, ...describeDelays(status.datacenters.flatMap(({ node }) => node ?? []))]) {
+      context.stderr.write(`${note}\n`);
+    }
     const stop = async (): Promise<void> => {
       await removeCluster(record, { keep: true });
       await removePointers(context.directory, record.id);

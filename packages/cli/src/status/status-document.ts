@@ -58,5 +58,7 @@ function datacenterDocument({
     whyUnreadable: node?.whyUnreadable ?? null,
     refusal: refusal ?? null,
     adversaryBoundMs: node?.adversaryBoundMs ?? null,
+    replicationDelayMs: node?.replicationDelayMs ?? null,
+    heldEntries: node?.heldEntries ?? null,
   };
 }

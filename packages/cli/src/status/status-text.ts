@@ -1,4 +1,5 @@
 // The cluster status as text.
+
 import { counted, formatBytes, formatSeconds, type Region } from "@kvorum/base";
 import {
   type ClusterStatus,
@@ -11,6 +12,7 @@ import {
 } from "@kvorum/cluster";
 import type { RpoExposure } from "@kvorum/protocol";
 import type { Column } from "@kvorum/report/table";
+import { describeDelays } from "@kvorum/wan";
 import type { Paint } from "../output/paint.ts";
 import { formatTable } from "../output/table.ts";
 
@@ -33,6 +35,7 @@ export function formatStatus(situation: Situation, paint: Paint): string {
   const nodes = found.datacenters.flatMap(({ node }) => node ?? []);
   const summary = `${formatLeaders(found, paint)} · term ${found.term} · epoch ${found.epoch} · primary region ${found.primaryRegion} · ${formatCounts(found)}`;
   const notes = [
+    ...describeDelays(nodes).map((sentence) => `${sentence}\n`),
     ...[...formatSlow(found), ...clusterAdvice(situation), ...formatChange(found)].map(
       (note) => `${paint.warning(note)}\n`,
     ),
@@ -183,7 +186,7 @@ function formatAge(ageMs: number | null, isCutOff: boolean): string {
   if (ageMs === null) {
     return isCutOff ? "cut off" : "unknown";
   }
-  return `${Math.ceil(ageMs)} ms`;
+  return `${isCutOff ? "cut off, " : ""}${Math.ceil(ageMs)} ms`;
 }
 
 /** Bytes count entries that were received and not yet applied, not those still to arrive. */

@@ -44,7 +44,7 @@ export interface LaunchOptions extends ClusterSettings, ProcessSharing {
   readonly onRecord: (record: ClusterRecord) => void;
 }
 
-export interface LaunchedCluster {
+export interface LaunchedCluster extends Pick<ClusterPlan, "ignored"> {
   readonly record: ClusterRecord;
   readonly status: ClusterStatus;
   /** The datacenters that are down, because their disk has no space even for their configuration file. */
@@ -121,7 +121,7 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
         ? [options.address.usualPort]
         : (plan.earlier?.datacenters.map(({ grpcPort }) => grpcPort) ?? []);
     const lostPort = usualPorts.find((port) => !record.datacenters.some(({ grpcPort }) => grpcPort === port));
-    return { record, status, unstarted, lostPort, isListed };
+    return { record, status, unstarted, lostPort, isListed, ignored: plan.ignored };
   } catch (error) {
     if (needsOperator(error) && options.detached) {
       await writeClusterRecord(record);

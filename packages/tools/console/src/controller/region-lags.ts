@@ -1,6 +1,6 @@
 // The replication lag of each region for the chart: from the commit of its latest entry until it was applied there. A node's status
 // cannot tell that, since a replica knows nothing of the entries that are still on the link.
-import type { Cluster, ClusterStatus } from "@kvorum/cluster";
+import type { Cluster, ClusterNodeStatus, ClusterStatus } from "@kvorum/cluster";
 import { LAG_SHOWN_MS } from "./limits.ts";
 
 export class RegionLags {
@@ -18,9 +18,7 @@ export class RegionLags {
   /** Null if the region has applied nothing lately, and is not known to be behind. */
   lagMsOf(region: string, { datacenters }: ClusterStatus): number | null {
     // Not the bound on staleness, which exceeds the lag by the way back to the leader.
-    const knownMs = datacenters.flatMap(({ node }) =>
-      node?.region === region ? (node.backlogAgeMs ?? node.silenceMs ?? []) : [],
-    );
+    const knownMs = datacenters.flatMap(({ node }) => (node?.region === region ? (knownLagMsOf(node) ?? []) : []));
     const ageMs = knownMs.length === 0 ? null : Math.min(...knownMs);
     const measured = this.#measured.get(region);
     return measured !== undefined && this.#cluster.clock.nowMs() - measured.atMs <= LAG_SHOWN_MS
@@ -58,4 +56,15 @@ export class RegionLags {
     });
     await Promise.allSettled(measuring);
   }
+}
+
+/** A backlog's age omits the deliberate delay, and the traces of an entry may be gone when a long one ends. */
+function knownLagMsOf({
+  backlogAgeMs,
+  silenceMs,
+  heldEntries,
+  replicationDelayMs = 0,
+}: ClusterNodeStatus): number | null {
+  const ageMs = backlogAgeMs ?? silenceMs;
+  return heldEntries ? Math.max(ageMs ?? 0, replicationDelayMs) : ageMs;
 }

@@ -34,11 +34,21 @@ export function sceneOf({ atMs, topology, status, starting, links, slowDisks, wa
     epoch,
     primaryRegion,
     datacenters,
-    regions: topology.regions.map(({ region }) => regionAmong(datacenters, region)),
+    regions: topology.regions.map(({ region }) => ({
+      ...regionAmong(datacenters, region),
+      ...delayOf(status, region),
+    })),
     links,
     watched,
     run,
   };
+}
+
+/** Absent while the region is cut off, since the delay does not explain its age then. */
+function delayOf({ datacenters }: ClusterStatus, region: string): Pick<SceneRegion, "delayMs"> {
+  const delayMs = datacenters.find((it) => it.region === region && it.node?.backlogAgeMs != null)?.node
+    ?.replicationDelayMs;
+  return delayMs ? { delayMs } : {};
 }
 
 function ageMsOf({ node, lagEntries }: DatacenterStatus, leader: string | null): number | null {
@@ -46,7 +56,7 @@ function ageMsOf({ node, lagEntries }: DatacenterStatus, leader: string | null):
   if (leader !== null && lagEntries === 0 && node?.backlogAgeMs === 0) {
     return 0;
   }
-  // A partitioned region reports no age, so use the time since it last heard from the leader.
+  // A partitioned node of 0.9.0 or earlier reports no age, so use the time since it last heard from the leader.
   return node?.freshnessAgeMs ?? node?.silenceMs ?? null;
 }
 

@@ -24,6 +24,8 @@ export interface SceneRegion {
   /** The age of its most up-to-date datacenter; null if unknown, or for a client-only region. */
   readonly ageMs: number | null;
   readonly lagEntries: number | null;
+  /** The deliberate delay in effect, in ms; absent without one, and while the region is cut off. */
+  readonly delayMs?: number;
 }
 
 /** What a region answers to an eventual read of the watched key. */

@@ -31,6 +31,8 @@ export const STATE_LABELS: Readonly<Record<SceneDatacenter["state"], string>> = 
 
 /** Lag above which a region is highlighted. */
 const BEHIND_MS_MUCH = 2_000;
+/** The age of a delayed region may exceed its delay by an idle heartbeat and a round trip, which is well below this. */
+const DELAY_EXCESS_MS_MUCH = 2_000;
 
 export interface Behind {
   readonly description: string;
@@ -56,6 +58,9 @@ export function behindOf(scene: Scene, region: string): Behind {
   }
   if (found === undefined || found.ageMs === null) {
     return { description: "lag unknown", isMuch: true };
+  }
+  if (found.delayMs !== undefined && found.ageMs < found.delayMs + DELAY_EXCESS_MS_MUCH) {
+    return { description: `${formatRoughMs(found.delayMs)} late on purpose`, isMuch: false };
   }
   return found.ageMs < 1
     ? { description: "up to date", isMuch: false }

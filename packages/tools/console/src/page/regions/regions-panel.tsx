@@ -38,7 +38,8 @@ interface RegionTableProps {
 
 function RegionTable({ region, scene, lagMs }: RegionTableProps) {
   const { description, isMuch } = behindOf(scene, region);
-  const showsLag = lagMs !== null && !isMuch && region !== scene.primaryRegion;
+  const isDelayed = scene.regions.some((it) => it.region === region && it.delayMs !== undefined);
+  const showsLag = lagMs !== null && !isMuch && !isDelayed && region !== scene.primaryRegion;
   return (
     <table>
       <caption>
