@@ -10,7 +10,7 @@ interface MaybeDelayed {
 }
 
 /** In ms; 0 without a delay. It has no effect while the region is the primary. */
-export function replicationDelayMsOf({ regions }: Topology, name: string): number {
+export function replicationDelayMsOf({ regions }: { readonly regions: readonly MaybeDelayed[] }, name: string): number {
   return regions.find(({ region }) => region === name)?.replicationDelayMs ?? 0;
 }
 

@@ -69,6 +69,15 @@ test("clusterFindings: checks the status that each datacenter reports", () => {
   expect(errorOutput({ freshnessAgeMs: 60_000 })).toMatch(/^warning lag: .*60 s old$/);
 });
 
+test("clusterFindings: a deliberate delay is no problem, and hides none", () => {
+  const delayed = { replicationDelayMs: 600_000, heldEntries: 5_000, freshnessAgeMs: 600_400 };
+  expect(errorOutput(delayed)).toBe("");
+  expect(errorOutput({ ...delayed, freshnessAgeMs: 620_000 })).toMatch(/^warning lag: .*620 s old$/);
+  expect(errorOutput({ ...delayed, backlogAgeMs: 9_000 })).toMatch(/^warning lag: /);
+  expect(errorOutput({ ...delayed, backlogAgeMs: null })).toMatch(/^warning lag: .*no recent message/);
+  expect(errorOutput({ freshnessAgeMs: 2_000, backlogAgeMs: null })).toMatch(/^warning lag: .*no recent message/);
+});
+
 test("clusterFindings: settings that the log overrules, and members that the log lacks, are warnings", () => {
   const settingsDifferences = [{ found: "its settings list d", command: "kvorum datacenter add d" }];
   expect(errorOutput({ settingsDifferences })).toBe(`warning settings: ${datacenter}: its settings list d`);

@@ -2,7 +2,7 @@
 // episodes, or else what its clients typically saw.
 
 import { formatCount, formatExactMs, formatList, formatNumber } from "@kvorum/base";
-import { placeOf } from "@kvorum/wan";
+import { describeDelays, placeOf } from "@kvorum/wan";
 import { wilsonBounds } from "./bounds.ts";
 import { isAmongFailures } from "./caveats.ts";
 import { resultText } from "./cells.ts";
@@ -39,10 +39,14 @@ const CHANGES_NAMED_MAX = 2;
 export function answerOf(report: Report, { isComplete }: { readonly isComplete: boolean }): readonly Paragraph[] {
   // The measurement behind the cause follows the medians.
   const busy = report.busy && `These times and stale reads are unreliable: ${report.busy.replace(/ \(.*?\)/g, "")}.`;
-  const caveat = [...conditionSentences(report), ...(busy ? [busy] : [])].join(" ");
+  const { regions } = report.topology;
+  const delays = regions.flatMap(({ region, replicationDelayMs: value }) =>
+    value ? { name: "replicationDelayMs", region, value } : [],
+  );
+  const caveat = [...describeDelays(regions), ...conditionSentences(report), ...(busy ? [busy] : [])].join(" ");
   const paragraphs = paragraphsOf(report, isComplete);
   const [first = { headline: "", detail: "", results: [] }, ...others] = paragraphs;
-  return caveat === "" ? paragraphs : [{ ...first, caveat }, ...others];
+  return caveat === "" ? paragraphs : [{ ...first, caveat, results: [...delays, ...first.results] }, ...others];
 }
 
 function conditionSentences({ conditions }: Report): readonly string[] {

@@ -1,4 +1,5 @@
 // Groups what went wrong in a run into episodes. Faults and effects that overlap in time are one episode; faults without an effect are none.
+import { replicationDelayMsOf } from "@kvorum/wan";
 import { EPISODE_DELAY_MS_MAX, EPISODE_LAG_MS_MIN } from "./limits.ts";
 import type { Report, Saturation } from "./report.ts";
 import type { ClientPoint } from "./series-schema.ts";
@@ -91,7 +92,8 @@ function partsOf(report: Report): readonly Part[] {
     fromMs: fault?.atMs ?? 0,
     toMs: fault?.endedAtMs ?? Infinity,
   });
-  const isFarBehind = ({ peakLagMs }: RegionBacklog | Recovery): boolean => peakLagMs >= EPISODE_LAG_MS_MIN;
+  const isFarBehind = ({ region, peakLagMs }: RegionBacklog | Recovery): boolean =>
+    peakLagMs >= EPISODE_LAG_MS_MIN + replicationDelayMsOf(report.topology, region);
   const isRecorded = ({ fromMs, toMs }: Period): boolean =>
     phases.some((it) => it.recorded && it.fromMs < toMs && fromMs < it.toMs);
   return [

@@ -191,6 +191,8 @@ const topologySchema = z
           .strictObject({
             region: z.string(),
             datacenters: z.array(z.strictObject({ datacenter: z.string(), role: roleSchema }).readonly()).readonly(),
+            /** The deliberate delay of the region while it was not the primary. Absent without one. */
+            replicationDelayMs: ms.optional(),
           })
           .readonly(),
       )

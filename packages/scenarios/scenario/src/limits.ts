@@ -222,7 +222,10 @@ export const QUIESCE_LOADS_MAX = 4;
 /** Polling interval for the replicas' applied indexes, in ms. */
 export const QUIESCE_POLL_MS = 50;
 
-/** A probe that a region has not seen after this long, in ms, counts as unseen. Its time to visible is still measured. */
+/** The precision with which a deliberate delay is polled and compared, as a share of it. Replicas keep it four times as precisely. */
+export const DELAY_RESOLUTION_SHARE = 0.001;
+
+/** A probe that a region has not seen this long after any deliberate delay, in ms, counts as unseen. Its time to visible is still measured. */
 export const PROBE_TIMEOUT_MS = 10_000;
 /** After this long, in ms, a region's probes share one poll, which is at least this far apart. */
 export const PROBE_OVERDUE_MS = 1_000;

@@ -1,6 +1,6 @@
 // Rewrites a built-in scenario for other regions, by their roles. The files and their format know nothing of roles.
 import { mustExist } from "@kvorum/base";
-import { mustFindPreset, type Topology, votersOf } from "@kvorum/wan";
+import { mustFindPreset, replicationDelayMsOf, type Topology, votersOf } from "@kvorum/wan";
 import { lagScenarioOf } from "./lag-scenario.ts";
 import { type MappedBounds, mapBounds } from "./map-bounds.ts";
 import {
@@ -36,6 +36,9 @@ export interface MappedScenario {
 const { nearest: NEAREST, farthest: FARTHEST } = DEPLOY_ROLES;
 /** A majority of three remains without one. */
 const VOTERS_WITH_SPARE_MIN = 3;
+/** The metrics that depend on when a region applies a write. */
+const DELAYED_METRIC =
+  /^(replicationLagMs|timeToVisibleMs|timeAboveMs|catchUpMs|recovery\.peakLagMs|sessionReadMs|boundedReadMs|staleReads\..*)$/;
 const LAG_SCENARIO = "replication-lag";
 
 /** Why the scenario cannot work on the topology; null if it can. */
@@ -90,11 +93,12 @@ export function mapScenario(
     ...(written.timeline && { timeline: written.timeline.map((step) => mapStep(step, target)) }),
     expectations: outcomes.flatMap((it) => (it.kind === "omitted" ? [] : it.expectation)),
   };
+  const linkCheck = rule.linkCheck?.(target);
   const scenario = renamed(mapped, roles);
   const adjusted = rule.adjust?.(scenario, target) ?? { scenario };
   return {
     scenario: adjusted.scenario,
-    linkChecks: rule.linkCheck ? [renamed(rule.linkCheck(target), roles)] : [],
+    linkChecks: linkCheck && !isOfDelayedRegion(linkCheck, topology) ? [renamed(linkCheck, roles)] : [],
     omitted: outcomes.flatMap((it) => (it.kind === "omitted" ? it : [])),
     ...(controlRole && { controlRole }),
     notes: adjusted.note === undefined ? [] : [adjusted.note],
@@ -131,6 +135,9 @@ function mapExpectation(
   if (control !== undefined && (expectation.region === control || workload?.clientRegion === control)) {
     return { kind: "omitted", reason: "there is only one replica region" };
   }
+  if (isOfDelayedRegion(expectation, target.topology)) {
+    return { kind: "omitted", reason: "the region is delayed on purpose" };
+  }
   const need = rule.needsDistance?.find(({ matches }) => matches(expectation));
   if (need !== undefined && target.rttMs(need.role).here < need.rttMsMin) {
     return { kind: "omitted", reason: `the round trip to the ${need.role} region is under ${need.rttMsMin} ms` };
@@ -140,6 +147,10 @@ function mapExpectation(
     return { kind: "mapped", expectation: replaced };
   }
   return mapBounds(expectation, target, written.timeline?.find(({ fault }) => fault?.kind === "failover")?.fault?.to);
+}
+
+function isOfDelayedRegion({ metric, region = "" }: WrittenExpectation, topology: Topology): boolean {
+  return DELAYED_METRIC.test(metric) && replicationDelayMsOf(topology, renameRegions(region, rolesOf(topology))) > 0;
 }
 
 /** With one replica region, it takes the role that the faults affect. The other role was there for comparison, and is dropped. */

@@ -42,6 +42,8 @@ class LinkSaturation {
   readonly #inbound: readonly LinkLog[];
   readonly #phases: readonly PlacedPhase[];
   readonly #receiver: ReplicaRecord;
+  /** The step after which an entry no longer waits for the link. A delayed region applies late at any bandwidth. */
+  readonly #lastStep: "applied" | "flushed";
   /** The datacenters of its region. */
   readonly #region: readonly ReplicaRecord[];
   /** A snapshot fills a link at any demand, and the backlog grows until it is installed. */
@@ -56,6 +58,7 @@ class LinkSaturation {
       record.replicas.find(({ datacenter }) => datacenter === link.to),
       link.to,
     );
+    this.#lastStep = record.delayMsOf(this.#receiver.region) > 0 ? "flushed" : "applied";
     this.#region = record.replicas.filter(({ region }) => region === this.#receiver.region);
     this.#snapshots = this.#region.flatMap((replica) =>
       replica.steps.snapshot.map(({ atMs, index }) => ({
@@ -82,7 +85,7 @@ class LinkSaturation {
       const { bytes, capacityBytes } = totalsOf(period);
       const backlogAt = (replica: ReplicaRecord, { fromMs, toMs }: LinkInterval, end: 0 | 1): Queued => {
         const atMs = end === 0 ? fromMs : toMs;
-        const backlog = history.backlogOf(replica.positionBefore("applied", atMs), atMs);
+        const backlog = history.backlogOf(replica.positionBefore(this.#lastStep, atMs), atMs);
         return { entries: backlog.entries, bytes: backlog.bytes ?? 0 };
       };
       // Replication's own part of what waits for the link grows with its window, also while it catches up.
@@ -106,7 +109,7 @@ class LinkSaturation {
   #wasStopped({ fromMs }: Found, period: readonly LinkInterval[]): boolean {
     const { toMs } = mustExist(period.at(-1), "an interval");
     const startMs = this.#record.originAtMs + fromMs;
-    const hasApplied = this.#receiver.stepsBetween("applied", startMs, toMs + SATURATION.longMs).length > 0;
+    const hasApplied = this.#receiver.stepsBetween(this.#lastStep, startMs, toMs + SATURATION.longMs).length > 0;
     return !hasApplied && toMs - startMs < SATURATION.longMs;
   }
 
@@ -124,7 +127,7 @@ class LinkSaturation {
     const senders = this.#inbound.filter(
       ({ busy }) => totalsDuring(busy).bytes >= SATURATION.ownShareMin * capacityBytes,
     );
-    const position = this.#receiver.positionBefore("applied", startMs);
+    const position = this.#receiver.positionBefore(this.#lastStep, startMs);
     const committedBytes =
       (history.backlogOf(position, endMs).bytes ?? Infinity) - (history.backlogOf(position, startMs).bytes ?? 0);
     return senders.length > 1 && toMs - fromMs < SATURATION.longMs && committedBytes < capacityBytes;

@@ -8,7 +8,8 @@
 //
 //   ack + t + request >= ship,   so   P(visible after t) = P(ship - ack - request <= t)
 //
-// and C cancels out. Each leg is sampled from the cluster's delay model at its own time, since jitter is correlated.
+// and C cancels out. In a delayed region, ship is at least the delay.
+// Each leg is sampled from the cluster's delay model at its own time, since jitter is correlated.
 // Disks, CPUs, queues and faults are not modelled, so the measured curve lies to the right of the prediction. The gap
 // is the overhead of kvorum and the machine.
 import { type DatacenterId, mustExist, parseRegion, type Region } from "@kvorum/base";
@@ -19,6 +20,7 @@ import {
   type LinkEnds,
   regionOf,
   relayOrder,
+  replicationDelayMsOf,
   type Topology,
   votersOf,
   WanModel,
@@ -50,12 +52,14 @@ export function createPrediction(options: PredictionOptions): Prediction {
   return (readerRegion) => {
     const readerAt = nearest(readerRegion);
     const ship = shipRoute({ topology, leader, readerAt });
+    const replicaRegion = regionOf(topology, readerAt);
+    const delayMs = replicaRegion === regionOf(topology, leader) ? 0 : replicationDelayMsOf(topology, replicaRegion);
     const request = [{ from: readerRegion, to: readerAt }];
     // One per region: links are stateful, and every region starts at the same time here.
     const model = new WanModel({ topology, seed, enabled: true });
     const draws = Array.from({ length: PREDICTED_DRAWS }, (_, i) => {
       const draw = (route: readonly LinkEnds[]): number => drawMs(model, route, i * PREDICTED_DRAW_INTERVAL_MS);
-      return { shipMs: draw(ship), ackMs: draw(ack), requestMs: draw(request) };
+      return { shipMs: Math.max(draw(ship), delayMs), ackMs: draw(ack), requestMs: draw(request) };
     });
     return draws
       .filter(({ ackMs, requestMs }) => Number.isFinite(ackMs + requestMs))

@@ -2,7 +2,13 @@
 import type { Region } from "@kvorum/base";
 import { RAFT_TIMING, SILENT_ELECTION_TIMEOUTS } from "@kvorum/replica";
 import type { FaultRow, Recovery, RegionBacklog } from "@kvorum/report";
-import { BACKLOG_CALM_MS, BACKLOGS_PER_BUCKET_MAX, CAUGHT_UP_MARGIN_MS, FELL_BEHIND_MS } from "../limits.ts";
+import {
+  BACKLOG_CALM_MS,
+  BACKLOGS_PER_BUCKET_MAX,
+  CAUGHT_UP_MARGIN_MS,
+  DELAY_RESOLUTION_SHARE,
+  FELL_BEHIND_MS,
+} from "../limits.ts";
 import { intervalIn, type RunPlan } from "../schema/run-plan.ts";
 import { peakExposureOf, roundMs } from "./exposure.ts";
 import type { ReplicaRecord } from "./replica-record.ts";
@@ -10,7 +16,7 @@ import type { RunRecord } from "./run-record.ts";
 
 /** On virtual time a wiped replica is empty in the instant in which its fault ends. Covers rounding, in ms. */
 const SAME_INSTANT_MS = 0.001;
-/** A demoted voter receives no entries until it becomes a learner, after about this long. */
+/** A demoted voter receives no entries until it becomes a learner, after at most about this long. */
 const DEMOTION_MS = SILENT_ELECTION_TIMEOUTS * RAFT_TIMING.electionTimeoutMs;
 
 /** @param rttMs the configured round trip between two regions */
@@ -27,7 +33,7 @@ export function recoveriesOf(
       byRegion.map(([region, replicas]): Recovery => {
         const fromMs = originAtMs + atMs;
         const healedAtMs = Math.min(originAtMs + (endedAtMs ?? Infinity), endMs);
-        const normalMs = rttMs(history.primaryRegionAt(healedAtMs), region) + CAUGHT_UP_MARGIN_MS;
+        const normalMs = normalLagMsOf(record, region, healedAtMs, rttMs);
         const isDemoted = history.primaryRegionAt(fromMs) === region && history.primaryRegionAt(healedAtMs) !== region;
         const behindAtMs = isDemoted ? findBehindAfterDemotion(record, replicas, healedAtMs, normalMs) : healedAtMs;
         const caughtUpAtMs = Math.max(
@@ -42,7 +48,8 @@ export function recoveriesOf(
           // A backlog drains faster once the load has ended, so a later catch-up would understate the time.
           catchUpMs: caughtUpAtMs <= Math.max(healedAtMs, loadEndMs) ? roundMs(caughtUpAtMs - healedAtMs) : null,
           peakLagMs,
-          fellBehind: peakLagMs > normalMs + FELL_BEHIND_MS,
+          // A region that the fault made the primary had its delay until then.
+          fellBehind: peakLagMs > Math.max(normalMs, delayedLagMsOf(record, region, fromMs)) + FELL_BEHIND_MS,
           peakExposure: peakExposureOf(record, region, fromMs, toMs),
           neededSnapshot: replicas.some((replica) => replica.stepsBetween("snapshot", fromMs, toMs).length > 0),
         };
@@ -56,7 +63,7 @@ export function backlogsOf(
   plan: RunPlan,
   rttMs: (a: Region, b: Region) => number,
 ): readonly RegionBacklog[] {
-  const { history, originAtMs, loadEndMs, endMs } = record;
+  const { originAtMs, loadEndMs, endMs } = record;
   // Lag grows no faster than time, so samples at this interval see every period whose peak counts.
   const everyMs = intervalIn(plan, FELL_BEHIND_MS);
   const times = Array.from({ length: (loadEndMs - originAtMs) / everyMs + 2 }, (_, i) =>
@@ -65,7 +72,7 @@ export function backlogsOf(
   const known = record.replicas.filter((replica) => replica.reaches(endMs));
   return [...Map.groupBy(known, ({ region }) => region)].flatMap(([region, replicas]) => {
     const samples = times.map((atMs) => {
-      const normalMs = rttMs(history.primaryRegionAt(atMs), region) + CAUGHT_UP_MARGIN_MS;
+      const normalMs = normalLagMsOf(record, region, atMs, rttMs);
       return { atMs, normalMs, excessMs: lagBeforeMs(record, replicas, atMs) - normalMs };
     });
     return periodsBehind(samples, plan).flatMap(({ first, last, next }) => {
@@ -80,6 +87,22 @@ export function backlogsOf(
         : [];
     });
   });
+}
+
+/** The most lag at which a region counts as caught up. */
+function normalLagMsOf(
+  record: RunRecord,
+  region: Region,
+  atMs: number,
+  rttMs: (a: Region, b: Region) => number,
+): number {
+  const linkMs = rttMs(record.history.primaryRegionAt(atMs), region);
+  return Math.max(linkMs, delayedLagMsOf(record, region, atMs)) + CAUGHT_UP_MARGIN_MS;
+}
+
+/** The most lag that a deliberate delay explains. */
+function delayedLagMsOf({ history, delayMsOf }: RunRecord, region: Region, atMs: number): number {
+  return history.primaryRegionAt(atMs) === region ? 0 : delayMsOf(region) * (1 + DELAY_RESOLUTION_SHARE);
 }
 
 /**

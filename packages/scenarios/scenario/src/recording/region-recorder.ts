@@ -70,8 +70,8 @@ export class RegionRecorder {
     }
   }
 
-  recordProbe(waitedMs: number, isVisible: boolean): void {
-    this.#probesUnseen += isVisible && waitedMs < PROBE_TIMEOUT_MS ? 0 : 1;
+  recordProbe(waitedMs: number, isVisible: boolean, delayMs: number): void {
+    this.#probesUnseen += isVisible && waitedMs < PROBE_TIMEOUT_MS + delayMs ? 0 : 1;
     if (isVisible) {
       this.timeToVisible.record(waitedMs);
     } else {

@@ -1,6 +1,7 @@
 // Records the results of all clients by region, phase and time bucket.
 
 import { type ErrorCode, mustExist, type Region } from "@kvorum/base";
+import type { ClusterNodeStatus } from "@kvorum/cluster";
 import type { OperationKind } from "@kvorum/measurements";
 import { OPERATION_TIMEOUT_MS } from "../limits.ts";
 import { ClientSeries } from "./client-series.ts";
@@ -73,6 +74,8 @@ export class RunRecorder {
   readonly #byPhase: ReadonlyMap<string, Map<Region, RegionRecorder>>;
   readonly #series = new Map<Region, ClientSeries>();
   #originAtMs = 0;
+
+  #delaysMs: ReadonlyMap<string, number> = new Map();
 
   constructor({ phases, bucketMs, hasFunctions }: RunRecorderOptions, queries: readonly TimeAboveQuery[] = []) {
     this.intervalCounts = queries.map((query) =>
@@ -182,8 +185,19 @@ export class RunRecorder {
   probed(region: Region, probe: ProbeResult): void {
     this.listener?.onProbe(region, probe);
     for (const recorder of this.#recordersOf(region, probe.ackedAtMs)) {
-      recorder.recordProbe(probe.atMs - probe.ackedAtMs, probe.isVisible);
+      recorder.recordProbe(probe.atMs - probe.ackedAtMs, probe.isVisible, this.delayMsAt(probe.datacenter));
     }
+  }
+
+  /** A probe's timeout begins after the deliberate delay of the replica that it reads. */
+  allowForDelays(statuses: readonly ClusterNodeStatus[]): void {
+    this.#delaysMs = new Map(
+      statuses.map(({ datacenter, replicationDelayMs = 0 }) => [datacenter, replicationDelayMs]),
+    );
+  }
+
+  delayMsAt(datacenter = ""): number {
+    return this.#delaysMs.get(datacenter) ?? 0;
   }
 
   /** Whether an operation that is due then, by the run's clock, is measured. */

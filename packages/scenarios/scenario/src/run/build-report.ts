@@ -1,6 +1,7 @@
 // Builds the report from a run's results. Pure: the same results always give the same report.
 
 import { versions } from "node:process";
+import type { Region } from "@kvorum/base";
 import type { Cluster } from "@kvorum/cluster";
 import { DurationHistogram } from "@kvorum/measurements";
 import type { NodeMeasurements } from "@kvorum/protocol";
@@ -337,7 +338,10 @@ function workloadRows({ drivers, script }: Findings): readonly WorkloadRow[] {
   ];
 }
 
-function topologyOf(topology: Topology, { statuses }: Findings): ReportTopology {
+function topologyOf(topology: Topology, { statuses, record }: Findings): ReportTopology {
+  const wasDelayed = (region: Region): boolean =>
+    record.delayMsOf(region) > 0 &&
+    record.replicas.some((it) => it.region === region && it.steps.applied.some(({ isLearner }) => isLearner));
   return {
     name: topology.name,
     primaryRegion: topology.primaryRegion,
@@ -346,6 +350,7 @@ function topologyOf(topology: Topology, { statuses }: Findings): ReportTopology 
       datacenters: statuses
         .filter((status) => status.region === region)
         .map(({ datacenter, role }) => ({ datacenter, role })),
+      ...(wasDelayed(region) && { replicationDelayMs: record.delayMsOf(region) }),
     })),
   };
 }

@@ -1,7 +1,7 @@
 // The workload drivers, the probes and the script of a run, with their clients. They are opened and closed together.
 
 import { type ClientId, createPrng, type DatacenterId, KvorumError, type Prng, parseRegion } from "@kvorum/base";
-import type { Cluster, ClusterKv } from "@kvorum/cluster";
+import type { Cluster, ClusterKv, ClusterNodeStatus } from "@kvorum/cluster";
 import { longestDelayMsOf } from "@kvorum/wan";
 import { OPERATION_TIMEOUT_MS, UNSCALED } from "../limits.ts";
 import { AvailabilityProbe } from "../probe/availability-probe.ts";
@@ -100,17 +100,20 @@ export class Participants {
   }
 
   /** Waits until every replica has what a preload or a setup wrote. @throws KvorumError deadline_exceeded */
-  async replicateInitialData(): Promise<void> {
-    const { scenario, cluster, isolation } = this.#options;
-    if (scenario.setup !== undefined || scenario.workloads.some((it) => it.kind === "kv" && it.preload)) {
+  async replicateInitialData(statuses: readonly ClusterNodeStatus[]): Promise<void> {
+    const { scenario, cluster, isolation, signal } = this.#options;
+    const hasData = scenario.setup !== undefined || scenario.workloads.some((it) => it.kind === "kv" && it.preload);
+    // No journal has the commits from before the run, so a read that lacks them could not be checked.
+    if (hasData || statuses.some(({ replicationDelayMs }) => replicationDelayMs)) {
       const result = await quiesce({
         nodes: cluster.nodes,
         clock: cluster.clock,
         throughIndex: this.writes.lastIndex,
         loadMs: UNSCALED.durationMsMax,
         isShared: isolation !== undefined,
+        signal,
       });
-      if (!result.ok) {
+      if (!result.ok && hasData && !signal.aborted) {
         throw new KvorumError("deadline_exceeded", `the preloaded data was not replicated: ${result.reason}`);
       }
     }

@@ -1,5 +1,7 @@
-// Refuses to run a sampled scenario on a live cluster.
+// Refuses to run a sampled scenario on a live cluster, or with a delayed region.
+
 import { KvorumError } from "@kvorum/base";
+import type { Topology } from "@kvorum/wan";
 import type { Scenario } from "../schema/scenario-schema.ts";
 
 /** @throws KvorumError invalid_argument — the scenario is larger than the cluster can run; a live cluster has a scale of 1 */
@@ -7,5 +9,17 @@ export function requireScale({ name, scale }: Scenario, clusterScale: number): v
   if (scale !== clusterScale) {
     const message = `scenario ${name} must be sampled, because of its size or its scale of ${scale}, and only a simulated cluster can do that`;
     throw new KvorumError("invalid_argument", message, { remedy: "run it with: kvorum run FILE --on sim" });
+  }
+}
+
+/** @throws KvorumError invalid_argument — a region is delayed: the estimates would take its held entries for a link's backlog */
+export function refuseSampledDelay({ name }: Scenario, { regions }: Topology): void {
+  const delayed = regions.find(({ replicationDelayMs }) => replicationDelayMs);
+  if (delayed !== undefined) {
+    const message = `scenario ${name} is sampled, because of its size or its scale, and a sampled run cannot estimate the deliberate delay of ${delayed.region}`;
+    throw new KvorumError("invalid_argument", message, {
+      remedy:
+        "remove replicationDelayMs from the topology, or set scale: 1 and make the scenario small enough to run every operation",
+    });
   }
 }

@@ -2,12 +2,13 @@
 // measured, and no metric is final until the faults are healed and the replicas are quiescent.
 
 import { setImmediate as nextIteration } from "node:timers/promises";
-import { createPrng, mustExist } from "@kvorum/base";
+import { createPrng, mustExist, type Region } from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
 import type { Cluster, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
 import type { NodeMeasurements } from "@kvorum/protocol";
 import type { Report } from "@kvorum/report";
 import { LinkedAbortController } from "@kvorum/runtime";
+import { replicationDelayMsOf, type Topology } from "@kvorum/wan";
 import { timeAboveQueriesOf } from "../expectation/time-above-queries.ts";
 import { JOURNAL_INTERVAL_MS, MONITOR_INTERVAL_MS, MONITOR_INTERVAL_MS_MAX } from "../limits.ts";
 import { clockErrorOf } from "../measurements/clock-error.ts";
@@ -39,7 +40,7 @@ import { Participants } from "./participants.ts";
 import { liveRegionOf, type Progress } from "./progress.ts";
 import { ProgressTicker } from "./progress-ticker.ts";
 import { quiesce, statusOf } from "./quiesce.ts";
-import { requireScale } from "./require-scale.ts";
+import { refuseSampledDelay, requireScale } from "./require-scale.ts";
 import type { StartSampling } from "./sampling-ports.ts";
 import { SharedSettings } from "./shared-settings.ts";
 import { SuspensionGuard } from "./suspension-guard.ts";
@@ -82,10 +83,16 @@ export async function runScenario(options: RunOptions): Promise<Report> {
   } else if (!scenario.sampling.startsWith("by_") || play !== undefined) {
     requireMemory(scenario.workloads, plan);
   }
-  const load =
-    scenario.sampling === "none" || play !== undefined || cluster.sampling === undefined
-      ? new FullLoad(cluster, plan)
-      : new SampledLoad(cluster, plan, cluster.sampling, await mustExist(importSampling, "the sampling package")());
+  if (scenario.sampling === "none" || play !== undefined || cluster.sampling === undefined) {
+    return await new Run(options, plan, new FullLoad(cluster, plan)).execute();
+  }
+  refuseSampledDelay(scenario, cluster.topology);
+  const load = new SampledLoad(
+    cluster,
+    plan,
+    cluster.sampling,
+    await mustExist(importSampling, "the sampling package")(),
+  );
   return await new Run(options, plan, load).execute();
 }
 
@@ -239,7 +246,7 @@ class Run {
     this.#ticker.enter("clients");
     const start = (await findLog(this.#cluster.nodes)).status;
     this.#hasRegionLease = start.role !== "leader" || start.lease !== null;
-    const { quiesceFailures, record } = await this.#exercise(start);
+    const { quiesceFailures, record } = await this.#exercise(start, statuses);
     this.#ticker.enter("collect");
     const { node, status: end } = await findLog(this.#cluster.nodes);
     const log = this.#monitor.finalLog(node, end);
@@ -296,11 +303,15 @@ class Run {
   }
 
   /** Runs all client activity. */
-  async #exercise(start: ClusterNodeStatus): Promise<Pick<Findings, "quiesceFailures" | "record">> {
+  async #exercise(
+    start: ClusterNodeStatus,
+    statuses: readonly ClusterNodeStatus[],
+  ): Promise<Pick<Findings, "quiesceFailures" | "record">> {
     const { clock } = this.#cluster;
     const { writes, drivers, visibility, script } = this.#participants;
     const { signal } = this.#observing;
     const fromMs = clock.nowMs();
+    this.#recorder.allowForDelays(statuses);
     this.#cluster.shareApply?.();
     await this.#journals.open({ epoch: start.epoch, index: start.appliedIndex });
     this.#background.push(
@@ -313,7 +324,7 @@ class Run {
         // A load without its data would only add misleading failures.
         this.#stopped.abort();
       }
-      await this.#participants.replicateInitialData();
+      await this.#participants.replicateInitialData(statuses);
       await this.#runLoad();
       const loadEndMs = clock.nowMs();
       this.#ticker.enter("rest");
@@ -341,7 +352,11 @@ class Run {
         await script.tearDown();
       }
       const { originAtMs } = this.#recorder;
-      return { quiesceFailures, record: { history, replicas: this.#journals.replicas, originAtMs, loadEndMs, endMs } };
+      const delayMsOf = (region: Region): number => delayMsIn(region, statuses, this.#cluster.topology);
+      return {
+        quiesceFailures,
+        record: { history, replicas: this.#journals.replicas, delayMsOf, originAtMs, loadEndMs, endMs },
+      };
     } finally {
       this.#observing.abort();
       await Promise.all([...this.#background, visibility?.finish()]);
@@ -426,6 +441,7 @@ class Run {
       throughIndex: writes.lastIndex,
       loadMs: this.#signal.aborted ? 0 : loadMs,
       isShared: this.#options.isolation !== undefined,
+      signal: this.#signal,
     });
     this.#isStillWritten = before.ok && before.isStillWritten === true;
     await Promise.all([this.#collectMeasurements(), visibility?.finish()]);
@@ -465,6 +481,14 @@ class Run {
       onProgress: this.#options.onProgress ?? (() => {}),
     });
   }
+}
+
+/** On hosts, the nodes' settings may differ from the cluster file. Only a learner reports its own. */
+function delayMsIn(region: Region, statuses: readonly ClusterNodeStatus[], topology: Topology): number {
+  const learners = statuses.filter((it) => it.region === region && it.role === "learner");
+  return learners.length === 0
+    ? replicationDelayMsOf(topology, region)
+    : Math.max(...learners.map(({ replicationDelayMs = 0 }) => replicationDelayMs));
 }
 
 /** Resets the nodes' measurements. Skips a node that does not respond: its measurements are lost, or collected later. */

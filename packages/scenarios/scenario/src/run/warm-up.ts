@@ -3,7 +3,7 @@
 import type { Cluster, ClusterNodeStatus } from "@kvorum/cluster";
 import type { KvObserver } from "@kvorum/sdk";
 import { createLatencyMatrix } from "@kvorum/wan";
-import { OPERATION_TIMEOUT_MS, PROBE_KEY_PART, WARM_UP } from "../limits.ts";
+import { OPERATION_TIMEOUT_MS, PROBE_KEY_PART, QUIESCE_TIMEOUT_MS, WARM_UP } from "../limits.ts";
 
 const KEY = [PROBE_KEY_PART, "warm-up"] as const;
 
@@ -21,7 +21,9 @@ export async function warmUp(
     ({ datacenter }) => cluster.sharedProcesses?.find((group) => group.includes(datacenter))?.length ?? 1,
   );
   const rounds = WARM_UP.rounds / Math.min(...groupSizes);
-  const mayWrite = await hasSpareBandwidth(cluster).catch(() => false);
+  // The run waits until a delayed region has applied these writes.
+  const isWorthWaiting = statuses.every(({ replicationDelayMs = 0 }) => replicationDelayMs <= QUIESCE_TIMEOUT_MS);
+  const mayWrite = isWorthWaiting && (await hasSpareBandwidth(cluster).catch(() => false));
   await Promise.allSettled(
     statuses.map(async ({ datacenter, region, role }) => {
       using client = await cluster.openClient({

@@ -14,7 +14,7 @@ const failoverAt = (startIndex: number) => ({
 });
 
 /** The last result is also that of every later read. */
-function timeToVisible(results: readonly object[], statuses: readonly object[], commit = stampAt(5)) {
+function timeToVisible(results: readonly object[], statuses: readonly object[], commit = stampAt(5), delayMs = 0) {
   let [nowMs, reads] = [0, 0];
   const getMany = () => {
     const result = results[reads++] ?? results.at(-1);
@@ -26,7 +26,7 @@ function timeToVisible(results: readonly object[], statuses: readonly object[], 
   return createStageProbe({
     client: { getMany },
     clock: { nowMs: () => nowMs, sleepUntil },
-    recorder: { probed: () => {} },
+    recorder: { probed: () => {}, delayMsAt: () => delayMs },
     signal: new AbortController().signal,
     statuses: async () => statuses,
   } as never).timeToVisible(["key"], commit);
@@ -50,4 +50,9 @@ test("timeToVisible: a mistake of the script is thrown, and is not an unseen wri
 
 test("timeToVisible: a replica that is still in the earlier epoch has not seen a commit of the new one", async () => {
   expect(await timeToVisible([absentAt(stampAt(9))], [failoverAt(5)], stampAt(5, 1))).toBeNull();
+});
+
+test("timeToVisible: waits for a deliberate delay", async () => {
+  const misses = Array.from({ length: 1_000 }, () => absentAt(stampAt(4)));
+  expect(await timeToVisible([...misses, WRITTEN], [], stampAt(5), 600_000)).toBe(600_000);
 });

@@ -3,7 +3,7 @@ import { KvorumError, type Region } from "@kvorum/base";
 import type { ClusterClock, ClusterKv, ClusterNodeStatus } from "@kvorum/cluster";
 import { parseVersionstampHex } from "@kvorum/keyspace";
 import type { KvEntryMaybe, KvKey } from "@kvorum/sdk";
-import { PROBE_KEY_PART, PROBE_POLL_MS, PROBE_RETRY_MS, PROBE_TIMEOUT_MS } from "../limits.ts";
+import { DELAY_RESOLUTION_SHARE, PROBE_KEY_PART, PROBE_POLL_MS, PROBE_RETRY_MS, PROBE_TIMEOUT_MS } from "../limits.ts";
 import { isAbandoned } from "../recording/abandoned-branches.ts";
 import { epochOf } from "../recording/acknowledged-writes.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
@@ -13,7 +13,7 @@ export interface StageProbe {
   /**
    * Call it as soon as a write or a delete is acknowledged. It polls `key` with eventual reads, and records the time until the start
    * of the first that sees this commit or a later one, as the region's `timeToVisibleMs`.
-   * @returns that time in ms; null if the commit was not seen within 10 s, which counts in `probesUnseen`
+   * @returns that time in ms; null if the commit was not seen within 10 s plus any deliberate delay, which counts in `probesUnseen`
    */
   timeToVisible(key: KvKey, versionstamp: string): Promise<number | null>;
 }
@@ -33,7 +33,8 @@ export function createStageProbe(parts: ProbeParts): StageProbe {
     timeToVisible: async (key, versionstamp) => {
       parseVersionstampHex(versionstamp);
       const ackedAtMs = clock.nowMs();
-      for (let atMs = ackedAtMs; atMs < ackedAtMs + PROBE_TIMEOUT_MS; atMs = clock.nowMs()) {
+      let delayMs = 0;
+      for (let atMs = ackedAtMs; atMs < ackedAtMs + PROBE_TIMEOUT_MS + delayMs; atMs = clock.nowMs()) {
         // Nodes identify a read by its first key, which tells this one from the script's own reads.
         const entries = await client
           .getMany([[PROBE_KEY_PART], key], { consistency: "eventual" })
@@ -44,10 +45,12 @@ export function createStageProbe(parts: ProbeParts): StageProbe {
             return null;
           });
         if (entries?.[1] !== undefined && (await hasSeen(entries[1], versionstamp, parts))) {
-          recorder.probed(region, { ackedAtMs, atMs, isVisible: true });
+          recorder.probed(region, { ackedAtMs, atMs, isVisible: true, datacenter: entries[1].provenance.datacenter });
           return atMs - ackedAtMs;
         }
-        await clock.sleepUntil(atMs + (entries === null ? PROBE_RETRY_MS : PROBE_POLL_MS.dense), signal);
+        delayMs = Math.max(delayMs, recorder.delayMsAt(entries?.[1]?.provenance.datacenter));
+        const pollMs = Math.max(PROBE_POLL_MS.dense, delayMs * DELAY_RESOLUTION_SHARE);
+        await clock.sleepUntil(atMs + (entries === null ? PROBE_RETRY_MS : pollMs), signal);
       }
       recorder.probed(region, { ackedAtMs, atMs: clock.nowMs(), isVisible: false });
       return null;

@@ -1,4 +1,5 @@
 // One point of a sweep: the scenario with some settings replaced, validated like a file.
+
 import { KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
 import {
   type ConfigProblem,
@@ -6,11 +7,13 @@ import {
   clientRegionsOf,
   datacentersOf,
   placeSuggestion,
+  replicationDelayMsOf,
   schemaProblems,
   type Topology,
   votersOf,
   withClientRegions,
   withDatacenter,
+  withReplicationDelays,
 } from "@kvorum/wan";
 import { findRegionProblems, withClientsOf } from "../schema/scenario-regions.ts";
 import { type Scenario, scenarioSchemaOf } from "../schema/scenario-schema.ts";
@@ -113,7 +116,8 @@ function withRegions(topology: Topology, names: readonly string[]): Topology {
     ...regions.flatMap(({ region, datacenters }) => [region, ...datacenters]),
   ]);
   const links = topology.links.filter(({ a, b }) => places.has(a) && places.has(b) && (a !== b || names.includes(a)));
-  return { ...topology, primaryRegion, regions, clientRegions, links };
+  const placed = { ...topology, primaryRegion, regions, clientRegions, links };
+  return withReplicationDelays(placed, (region) => replicationDelayMsOf(topology, region));
 }
 
 function setAt(parent: object, [step = "", ...rest]: readonly string[], value: SettingValue): void {

@@ -1,6 +1,8 @@
 // Evaluates the condition of a timeline step against successive polls of the datacenters.
+
 import type { DatacenterId } from "@kvorum/base";
 import type { PolledStatus } from "@kvorum/cluster";
+import { caughtUpIndexOf } from "@kvorum/replica";
 import { datacentersOf, type Topology } from "@kvorum/wan";
 import { CAUGHT_UP_WITHIN_MS } from "../limits.ts";
 import type { Condition } from "../schema/timeline-schema.ts";
@@ -84,7 +86,8 @@ function resolveMeaning(
     : (topology.regions.find((placement) => placement.region === region)?.datacenters ?? []);
 }
 
-/** -1 if it does not respond, which counts as fully behind. */
+/** -1 if it does not respond, which counts as fully behind. Entries that wait only for a deliberate delay count as applied. */
 function appliedAt({ statuses }: PolledStatus, id: DatacenterId): number {
-  return statuses.get(id)?.appliedIndex ?? -1;
+  const status = statuses.get(id);
+  return status ? caughtUpIndexOf(status) : -1;
 }

@@ -1,0 +1,95 @@
+// Reports of runs with a delayed region. The expected values follow from the delay and the timeline alone.
+import type { Report } from "@kvorum/report";
+import { createSimCluster } from "@kvorum/sim-cluster";
+import { createTopology, type TopologyInput } from "@kvorum/wan";
+import { expect, test } from "vitest";
+import { runText } from "../testing/run-text.ts";
+import { loadScenario } from "./load-scenario.ts";
+import { runScenario } from "./run-scenario.ts";
+
+const LOAD = `
+name: late
+duration: 20s
+probes: { timeToVisible: { ratePerSecond: 1 } }
+workloads:
+  - { clientRegion: us-east-1, ratePerSecond: 10, mix: { write: 100 }, keys: { prefix: a, count: 1 }, valueSizeBytes: 5000 }
+  - { clientRegion: ap-south-1, ratePerSecond: 5, mix: { eventualRead: 100 }, keys: { prefix: a, count: 1 } }
+`;
+const PARTITION = `${LOAD}timeline: [{ at: 3s, fault: { kind: partition, a: ap-south-1 }, for: 6s }]`;
+
+function topologyOf(replicationDelayMs: number, bandwidthBytesPerSecond = 10_000_000): TopologyInput {
+  return {
+    name: "late",
+    primaryRegion: "us-east-1",
+    regions: [
+      { region: "us-east-1", datacenters: ["a"] },
+      { region: "ap-south-1", datacenters: ["b"], replicationDelayMs },
+    ],
+    links: [{ a: "us-east-1", b: "ap-south-1", bandwidthBytesPerSecond }],
+  };
+}
+
+function answerText({ answer = [] }: Report): string {
+  return answer.map(({ text }) => text).join(" ");
+}
+
+test.each([2_000, 600_000])("a delay of %i ms is named first, measured, and no episode", async (delayMs) => {
+  const report = await runText(LOAD, topologyOf(delayMs));
+  const late = report.regions.find(({ region }) => region === "ap-south-1");
+  expect(answerText(report)).toMatch(
+    new RegExp(`^Mumbai applies writes ${delayMs / 1_000} s late, on purpose\\. From`),
+  );
+  expect(report.checks.filter(({ ok }) => !ok)).toEqual([]);
+  expect([report.backlogs, report.saturation, late?.probesUnseen]).toEqual([[], [], 0]);
+  const predictedMs = late?.visibility.find(({ predicted }) => predicted > 0.5)?.afterMs;
+  for (const ms of [
+    late?.replicationLagMs?.min,
+    late?.replicationLagMs?.max,
+    late?.timeToVisibleMs?.p50,
+    predictedMs,
+  ]) {
+    expect((ms ?? 0) / delayMs).toBeCloseTo(1, 2);
+  }
+});
+
+test("a partition that outlasts the delay is an episode that ends", async () => {
+  const report = await runText(PARTITION, topologyOf(2_000));
+  expect(report.backlogs).toMatchObject([{ fromMs: expect.closeTo(5_000, -3), toMs: expect.closeTo(9_400, -3) }]);
+  expect(answerText(report)).toContain("Mumbai fell behind");
+});
+
+test("a failover to the delayed region does not set it back", async () => {
+  const report = await runText(
+    `${LOAD}timeline: [{ at: 8s, fault: { kind: failover, to: ap-south-1 } }]`,
+    topologyOf(5_000),
+  );
+  expect(report.recoveries?.find(({ region }) => region === "ap-south-1")).toMatchObject({ catchUpMs: 0 });
+  expect(answerText(report)).not.toMatch(/Mumbai (fell|was) behind/);
+});
+
+test("only the demand overloads a link, and not the held entries", async () => {
+  expect((await runText(PARTITION, topologyOf(60_000, 80_000))).saturation).toEqual([]);
+  expect((await runText(LOAD, topologyOf(60_000, 30_000))).saturation).toHaveLength(1);
+});
+
+test("a sampled run is refused", async () => {
+  await expect(runText(`${LOAD}scale: 10`, topologyOf(2_000))).rejects.toThrow("deliberate delay of ap-south-1");
+});
+
+test("an interrupted run does not wait for the delay, and does not pass", async () => {
+  await using cluster = await createSimCluster({
+    topology: createTopology(topologyOf(600_000), { source: "test" }),
+    seed: 1,
+  });
+  const interrupt = new AbortController();
+  const report = await runScenario({
+    scenario: loadScenario(LOAD),
+    cluster,
+    command: "",
+    version: "0.0.0",
+    signal: interrupt.signal,
+    onProgress: () => (cluster.clock.nowMs() > 60_000 ? interrupt.abort() : undefined),
+  });
+  expect(cluster.clock.nowMs()).toBeLessThan(70_000);
+  expect(report.verdict).toBe("failed");
+});
