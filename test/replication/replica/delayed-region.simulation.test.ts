@@ -1,5 +1,5 @@
 // A region that applies writes late on purpose. The expected times come from the clients' acknowledgements alone.
-import { mustExist, parseRegion } from "@kvorum/base";
+import { mustExist, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { encodeKey } from "@kvorum/keyspace";
 import { TOKEN_DATABASE } from "@kvorum/kv";
 import { Kv } from "@kvorum/sdk";
@@ -40,7 +40,7 @@ test.each([2_000, TEN_MINUTES_MS])("delay: of %i ms makes only eventual reads an
   await kv.set(["b"], 1);
   expect(cluster.nowMs - writtenAtMs).toBeLessThan(450);
   expect((await kv.session({ bookmark: session.bookmark }).get(["a"], { consistency: "session" })).value).toBe(1);
-  expect((await kv.get(["a"], { consistency: "bounded", maxStalenessMs: 500 })).value).toBe(1);
+  expect((await kv.get(["a"], { consistency: { level: "bounded", maxStalenessMs: 500 } })).value).toBe(1);
   expect((await kv.session().get(["a"], { consistency: "session" })).value).toBeNull();
   const { value, provenance } = await kv.get(["a"], EVENTUAL);
   expect(value).toBeNull();
@@ -115,6 +115,27 @@ test.each([false, true])("delay: a failover (forced: %s) keeps the held writes, 
   await cluster.advance(500);
   expect((await kv.getMany([["a"], ["b"]], EVENTUAL)).map(({ value }) => value)).toEqual([1, 2]);
   expect(cluster.nowMs).toBeLessThan(60_000);
+});
+
+test("delay: a region that is becoming the primary keeps the held writes if the old one is lost", async () => {
+  await using cluster = await createSimCluster({ topology: topologyOf(TEN_MINUTES_MS), seed: 1 });
+  using near = clientOf(cluster, PRIMARY);
+  await cluster.datacenter("b").kill();
+  await near.set(["a"], 1);
+  await cluster.time.advance(500);
+  const voters = ["c", "d"].map(parseDatacenterId);
+  const learners = ["a", "b"].map(parseDatacenterId);
+  const change = Promise.allSettled([
+    cluster.datacenter("a").control({ kind: "change_configuration", voters, learners }),
+  ]);
+  await cluster.until(() => voters.every((id) => cluster.datacenter(id).status?.role !== "learner"));
+  await cluster.datacenter("a").kill();
+  await change;
+  await cluster.datacenter("b").start();
+  await cluster.time.advance(5_000);
+  await cluster.failOver({ to: parseRegion(LATE), force: true, isPrimaryDown: false });
+  using far = clientOf(cluster, LATE);
+  expect((await far.get(["a"])).value).toBe(1);
 });
 
 test("delay: a restart shows what was received, and later writes are late again", async () => {

@@ -30,6 +30,7 @@ import {
   withMappingNotes,
 } from "@kvorum/scenario/loading";
 import { createSimCluster } from "@kvorum/sim-cluster";
+import { describeDelays } from "@kvorum/wan";
 import { isPageWanted } from "../console/console-address.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { Interruption } from "../frame/interruption.ts";
@@ -148,6 +149,9 @@ async function runWatched(
   // The report has them too, but a live run takes time, and may inject faults into the user's cluster.
   for (const note of loaded.mapping?.notes ?? []) {
     run.onWarning?.(note);
+  }
+  for (const delay of describeDelays(cluster.topology.regions)) {
+    run.onWarning?.(`${delay} The run may wait that long before its load, and again after it.`);
   }
   if (onPage === undefined || !isPageWanted()) {
     return withMappingNotes(await execute(options), loaded);

@@ -131,6 +131,9 @@ export class Roles {
     this.#wanted = change;
     if (this.#role.kind === "learner") {
       this.#role.stop();
+      if (change.kind === "vote") {
+        this.#role.held.releaseAll();
+      }
     }
     this.#options.onWanted(change);
     this.#options.onPersisted();
@@ -141,7 +144,7 @@ export class Roles {
   startChangeIfIdle(): void {
     const change = this.#wanted;
     const isQuiet = this.#role.isAtRest && this.#options.serialLog.isIdle && !this.#options.isStateBusy();
-    if (change === null || this.#isChangeRunning || !isQuiet) {
+    if (change === null || this.#isChangeRunning || !isQuiet || this.#mustApplyBefore(change)) {
       return;
     }
     this.#isChangeRunning = true;
@@ -152,6 +155,16 @@ export class Roles {
       this.#options.onChanged();
       this.#options.onPersisted();
     }, this.#options.onFatal);
+  }
+
+  /**
+   * A new voter knows only its applied entries to be committed, and drops the others if it becomes a learner again, as in a forced failover.
+   * So a delayed learner first applies what it held.
+   */
+  #mustApplyBefore({ kind }: RoleChange): boolean {
+    const role = this.#role;
+    const isDelayed = role.kind === "learner" && role.delayMs > 0;
+    return kind === "vote" && isDelayed && this.#options.appliedIndex() < role.applicableIndex;
   }
 
   async #run(change: RoleChange): Promise<void> {

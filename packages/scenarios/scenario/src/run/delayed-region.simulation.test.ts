@@ -63,8 +63,12 @@ test("a failover to the delayed region does not set it back", async () => {
     `${LOAD}timeline: [{ at: 8s, fault: { kind: failover, to: ap-south-1 } }]`,
     topologyOf(5_000),
   );
-  expect(report.recoveries?.find(({ region }) => region === "ap-south-1")).toMatchObject({ catchUpMs: 0 });
-  expect(answerText(report)).not.toMatch(/Mumbai (fell|was) behind/);
+  expect(report.recoveries?.find(({ region }) => region === "ap-south-1")).toMatchObject({
+    catchUpMs: 0,
+    fellBehind: false,
+  });
+  // Its learners get no entries while they become voters, with or without a delay.
+  expect(report.backlogs?.filter(({ region, peakLagMs }) => region === "ap-south-1" && peakLagMs > 1_500)).toEqual([]);
 });
 
 test("only the demand overloads a link, and not the held entries", async () => {
