@@ -23,7 +23,7 @@ test("a delayed region is ready, permits no forced failover, and refuses a revok
   const { datacenters } = await cluster.json<{ datacenters: { heldEntries: number }[] }>("status");
   expect(datacenters[1]?.heldEntries).toBeGreaterThan(1_000);
   expect(await askHttps(`${frankfurt}/readyz`, access)).toMatchObject({ status: 200 });
-  await expect(cluster.json("failover", "--to", "europe-west3", "--force", "--primary-down", "--yes")).rejects.toThrow(
+  await expect(cluster.json("failover", "--to", "europe-west3", "--force", "--primary-down")).rejects.toThrow(
     "without data loss",
   );
 

@@ -1,7 +1,9 @@
 // A region's lag covers all its replicas, so one that is down can miss a bound while the region's clients notice nothing. This finds
 // the replicas behind a miss for its check, and their lag over time for the chart.
+
 import { formatList, formatMs } from "@kvorum/base";
 import { type FaultRow, faultText, type Measured, type Series } from "@kvorum/report";
+import { replicationDelayMsOf } from "@kvorum/wan";
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { timeAboveRowOf } from "../expectation/time-above-queries.ts";
 import { FELL_BEHIND_MS, LATE_REPLICA } from "../limits.ts";
@@ -88,10 +90,15 @@ export function describeLateReplicas(expectation: Expectation, limit: number, ru
   const faults = [...new Set(named.flatMap((it) => faultsBehind(it.replica, it.late, run)).map(faultText))];
   const namesOf = (some: typeof own): string => formatList(some.map(({ replica }) => replica.datacenter));
   const timely = own.filter(({ late }) => late.length === 0);
+  const delayMs =
+    kind === "applied" && expectation.metric !== "catchUpMs"
+      ? replicationDelayMsOf(run.report.topology, expectation.region ?? "")
+      : 0;
   const isCertain = named.every(({ late }) => late.some(({ lowMs }) => lowMs >= limitMs));
   return [
     `lag ${isCertain ? "reached" : "may have reached"} ${formatMs(limitMs)} at ${namesOf(named)}`,
-    faults.length > 0 ? ` during ${formatList(faults)}` : "",
+    delayMs >= limitMs ? `, because of the deliberate delay of ${formatMs(delayMs)}` : "",
+    faults.length > 0 && delayMs < limitMs ? ` during ${formatList(faults)}` : "",
     timely.length > 0 ? `, but not at ${namesOf(timely)}. To bound what clients see, use timeToVisibleMs` : "",
   ].join("");
 }

@@ -52,8 +52,12 @@ test.each([2_000, 600_000])("a delay of %i ms is named first, measured, and no e
   }
 });
 
-test("a partition that outlasts the delay is an episode that ends", async () => {
-  const report = await runText(PARTITION, topologyOf(2_000));
+test("a partition that outlasts the delay is an episode that ends, and is not blamed for the delay", async () => {
+  const bound = (below: number): string =>
+    `{ metric: replicationLagMs, region: ap-south-1, percentile: max, below: ${below} }`;
+  const report = await runText(`${PARTITION}\nexpectations: [${bound(500)}, ${bound(3_000)}]`, topologyOf(2_000));
+  expect(report.checks[0]?.detail).toMatch(/at b, because of the deliberate delay of 2000 ms$/);
+  expect(report.checks[1]?.detail).toMatch(/at b during the partition/);
   expect(report.backlogs).toMatchObject([{ fromMs: expect.closeTo(5_000, -3), toMs: expect.closeTo(9_400, -3) }]);
   expect(answerText(report)).toContain("Mumbai fell behind");
 });
