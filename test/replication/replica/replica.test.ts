@@ -116,7 +116,7 @@ test("a partitioned region: eventual reads continue and go stale, strong reads f
   expect(cluster.clock.now() - startedAtMs).toBeLessThan(3100);
   const eventual = await cluster.outcomeOf("asia-southeast1-a", getOperation("k", "eventual"));
   expect(textOf(eventual)).toBe("old");
-  expect(eventual.kind === "read" && eventual.provenance.ageMs).toBe(null);
+  expect(eventual.kind === "read" && eventual.provenance.ageMs).toBeGreaterThan(cluster.clock.now() - startedAtMs);
   cluster.heal();
   await cluster.untilCaughtUp();
   expect(textOf(await cluster.outcomeOf("asia-southeast1-a", getOperation("k", "eventual")))).toBe("new");

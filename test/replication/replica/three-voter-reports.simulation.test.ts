@@ -39,7 +39,7 @@ test.for([1, 2, 3])(
     // 40 writes reach three datacenters, after half a round trip.
     expect(lag?.count).toBeGreaterThanOrEqual(114);
     expect(lag?.max).toBeLessThan(100);
-    expect(report.regions.find(({ region }) => region === "near")?.catchUpMs).toBeGreaterThan(1_500);
+    expect(report.regions.find(({ region }) => region === "near")?.catchUpMs).toBeLessThan(700);
   },
 );
 

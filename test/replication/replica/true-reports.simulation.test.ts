@@ -122,8 +122,10 @@ test.for(FAILOVERS)(
     const { report, truth } = await runWithTruth(scenario, { topology, seed: rttMs + ratePerSecond });
     const truePeakMs = Math.max(...truth.lagsMs("near", 10_000));
     const recovery = report.recoveries?.find(({ region }) => region === "near");
-    expect(truePeakMs).toBeGreaterThan(1_000);
-    expect(recovery?.peakLagMs).toBeCloseTo(truePeakMs, 0);
+    expect(truePeakMs).toBeLessThan(300 + 3 * rttMs);
+    // At a low rate, no write may fall into the demotion. The region is then never above its normal lag.
+    const normalMs = ratePerSecond === 1 ? rttMs + 50 : 0;
+    expect(Math.max(normalMs, recovery?.peakLagMs ?? Number.NaN)).toBeCloseTo(Math.max(normalMs, truePeakMs), 0);
     expect(Math.abs((recovery?.catchUpMs ?? 0) - truePeakMs)).toBeLessThan(500 + 1e3 / ratePerSecond);
   },
 );

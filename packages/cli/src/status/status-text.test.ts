@@ -68,6 +68,13 @@ test("formatStatus: a single-region cluster lists no other regions", () => {
   expect(text).not.toContain("replication:");
 });
 
+test("formatStatus: names a region's deliberate delay once", () => {
+  const node = nodeStatus({ region: parseRegion("europe-west3"), replicationDelayMs: 2_000 });
+  const late = datacenter("europe-west3", { node });
+  const text = formatStatus(situationWith({ datacenters: [late, late] }), createPaint(false));
+  expect(text.match(/.*on purpose.*/g)).toEqual(["Frankfurt applies writes 2 s late, on purpose."]);
+});
+
 test("formatStatus: shows lag in entries and in unapplied bytes", () => {
   const behind = datacenter("europe-west3", { lagEntries: 3, node: nodeStatus({ lagBytes: 2_500 }) });
   expect(formatStatus(situationWith({ datacenters: [behind] }), createPaint(false))).toContain("3 entries, 2.5 kB");

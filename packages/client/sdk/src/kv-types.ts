@@ -29,7 +29,7 @@ export interface KvProvenance {
   readonly versionstamp: string;
   /**
    * The state is at most this old, in ms: it has every write that was acknowledged that long before the read. 0 for a strong read;
-   * null if unknown, because the replica has just started or has not heard from the leader.
+   * it grows while the replica is cut off. Null if unknown: the replica has not caught up with a leader since its start or a failover.
    */
   readonly ageMs: number | null;
   readonly strong: boolean;

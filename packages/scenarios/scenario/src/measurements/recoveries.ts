@@ -141,11 +141,10 @@ function findBehindAfterDemotion(
   demotedAtMs: number,
   normalMs: number,
 ): number {
-  const lagMsMax = normalMs + FELL_BEHIND_MS;
-  const untilMs = Math.min(demotedAtMs + DEMOTION_MS + lagMsMax, record.endMs);
+  const untilMs = Math.min(demotedAtMs + DEMOTION_MS + normalMs + FELL_BEHIND_MS, record.endMs);
   const steps = replicas.flatMap((replica) => replica.stepsBetween("furthest", demotedAtMs, untilMs));
   return [...steps.map(({ atMs }) => atMs), untilMs]
-    .filter((atMs) => lagBeforeMs(record, replicas, atMs) > lagMsMax)
+    .filter((atMs) => lagBeforeMs(record, replicas, atMs) > normalMs)
     .reduce((lastMs, atMs) => Math.max(lastMs, atMs), demotedAtMs);
 }
 

@@ -24,6 +24,13 @@ test("headlineOf: without a leader, writes are unavailable", () => {
   expect(headlineOf({ ...SCENE, leader: null })).toBe("Writes are unavailable: Virginia has no leader.");
 });
 
+test("behindOf: a deliberate delay is named, unless the region is further behind", () => {
+  const describe = (ageMs: number) =>
+    behindOf({ ...SCENE, regions: SCENE.regions.map((one) => ({ ...one, ageMs, delayMs: 8_000 })) }, "asia-southeast1");
+  expect(describe(8_300)).toEqual({ description: expect.stringMatching(/^8.* s late on purpose$/), isMuch: false });
+  expect(describe(12_000)).toEqual({ description: expect.stringMatching(/^age ≤12/), isMuch: true });
+});
+
 test("behindOf: the lag of an unreachable region is unknown", () => {
   expect(behindOf(singaporeAged(null), "asia-southeast1")).toEqual({ description: "lag unknown", isMuch: true });
 });
