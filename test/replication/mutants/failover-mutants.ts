@@ -152,4 +152,18 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
     ],
     killedBy: { test: "test/replication/faults/start-on-a-full-disk.test.ts" },
   },
+  {
+    name: "new-voter-drops-held-entries",
+    pitfall:
+      "a delayed learner becomes a voter before it has applied its log, and a forced failover then truncates that log",
+    edits: [
+      {
+        file: "packages/core/replica/src/roles/roles.ts",
+        find: "        this.#role.held.releaseAll();\n",
+        replace: "",
+      },
+      { file: "packages/core/replica/src/roles/roles.ts", find: " || this.#mustApplyBefore(change)", replace: "" },
+    ],
+    killedBy: { test: "test/replication/replica/delayed-region.simulation.test.ts" },
+  },
 ];

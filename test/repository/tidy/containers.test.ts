@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { composeFileOf, readComposeCluster } from "@kvorum/launchers";
-import { topologyFrom } from "@kvorum/wan";
+import { topologyFrom, withReplicationDelays } from "@kvorum/wan";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { parse } from "yaml";
 import { REPOSITORY_DIRECTORY } from "./source-files.ts";
@@ -130,4 +130,14 @@ test("compose: a datacenter's health check repeats the image's, since Podman nee
   expect(read("deploy/docker/Dockerfile")).toContain(
     `--timeout=${timeout} --start-period=${start_period} --retries=${retries} \\\n  ${kind} ["${words.join('", "')}"]`,
   );
+});
+
+test("containers: a region's delay changes neither the names nor the labels of the volumes", () => {
+  const volumesWith = (delayMs: number): unknown => {
+    const topology = withReplicationDelays(topologyFrom("eastus,westeurope"), () => delayMs);
+    const options = { named: JSON.stringify(topology), buildContext: "./node_modules/kvorum", portOffset: 0 };
+    return parse(composeFileOf(topology, options), { merge: true }).volumes;
+  };
+  expect(Object.keys(volumesWith(0) ?? {}).length).toBeGreaterThan(5);
+  expect(volumesWith(2_000)).toEqual(volumesWith(0));
 });

@@ -1,5 +1,6 @@
 // The block that ends the start of a Compose cluster. The console's container prints it for `docker compose up`, and `kvorum compose up`
 // prints it on the host.
+
 import { setTimeout as delay } from "node:timers/promises";
 import { counted, formatCount, KvorumError } from "@kvorum/base";
 import {
@@ -9,9 +10,11 @@ import {
   httpUrlOf,
   isServing,
   LiveCluster,
+  readClusterStatus,
 } from "@kvorum/launchers";
+import { hasDelayBegun } from "@kvorum/replica";
 import type { Column } from "@kvorum/report/table";
-import { placeOf } from "@kvorum/wan";
+import { describeDelays, longestDelayMsOf, placeOf, replicationDelayMsOf, type Topology } from "@kvorum/wan";
 import type { CommandReport } from "../frame/run-command.ts";
 import { COMPOSE_START } from "../limits.ts";
 import type { Paint } from "../output/paint.ts";
@@ -71,11 +74,17 @@ export async function awaitRegions(
 export async function describeReadyCluster(ready: ReadyCluster, paint: Paint): Promise<CommandReport> {
   const { record, serving, consoleUrl, lagCommand, logsCommand } = ready;
   const data = await readData(record);
+  const delayed = await awaitDelays(record);
   const regions = record.topology.regions.flatMap(({ region }) =>
     serving
       .filter((node) => node.region === region)
       .slice(0, 1)
-      .map((node) => ({ region, openKv: grpcAddressOf(node), kvConnect: `${httpUrlOf(node)}/${region}` })),
+      .map((node) => ({
+        region,
+        openKv: grpcAddressOf(node),
+        kvConnect: `${httpUrlOf(node)}/${region}`,
+        replicationDelayMs: replicationDelayMsOf({ regions: delayed }, region),
+      })),
   );
   const rows = regions.map(({ region, openKv, kvConnect }) => [region, placeOf(region), openKv, kvConnect]);
   const down = record.datacenters
@@ -88,6 +97,7 @@ export async function describeReadyCluster(ready: ReadyCluster, paint: Paint): P
     ...(down.length === 0
       ? []
       : [paint.warning(`Not serving yet: ${down.join(", ")}. If that lasts, see: ${logsCommand} ${down.join(" ")}`)]),
+    ...describeDelays(delayed),
     "",
     formatTable(COLUMNS, rows, paint),
     `data         ${dataText(data)}`,
@@ -99,6 +109,24 @@ export async function describeReadyCluster(ready: ReadyCluster, paint: Paint): P
     document: { ok: true, regions, notServing: down, records, console: consoleUrl, accessToken: record.accessToken },
     text: `${lines.join("\n")}\n`,
   };
+}
+
+/**
+ * A restarted replica serves before its delay begins, and would show the user's first write early. Waits at most as long as for a leader.
+ * @returns the delayed regions, without the one that a failover has made the primary
+ */
+async function awaitDelays(record: ClusterRecord): Promise<Topology["regions"]> {
+  if (longestDelayMsOf(record.topology) === 0) {
+    return [];
+  }
+  const deadlineAtMs = performance.now() + COMPOSE_START.leaderTimeoutMs;
+  for (;;) {
+    const { datacenters, primaryRegion } = await readClusterStatus(record);
+    if (datacenters.every(({ node }) => node === null || hasDelayBegun(node)) || performance.now() > deadlineAtMs) {
+      return record.topology.regions.filter((it) => it.replicationDelayMs && it.region !== primaryRegion);
+    }
+    await delay(COMPOSE_START.pollMs);
+  }
 }
 
 /** Closes its connections, so that the cluster is idle afterwards. */
