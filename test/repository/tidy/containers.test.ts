@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { composeFileOf, readComposeCluster } from "@kvorum/launchers";
-import { topologyFrom, withReplicationDelays } from "@kvorum/wan";
+import { createTopology, type Topology, topologyFrom, withReplicationDelays } from "@kvorum/wan";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { parse } from "yaml";
 import { REPOSITORY_DIRECTORY } from "./source-files.ts";
@@ -132,12 +132,16 @@ test("compose: a datacenter's health check repeats the image's, since Podman nee
   );
 });
 
-test("containers: a region's delay changes neither the names nor the labels of the volumes", () => {
-  const volumesWith = (delayMs: number): unknown => {
-    const topology = withReplicationDelays(topologyFrom("eastus,westeurope"), () => delayMs);
-    const options = { named: JSON.stringify(topology), buildContext: "./node_modules/kvorum", portOffset: 0 };
-    return parse(composeFileOf(topology, options), { merge: true }).volumes;
-  };
-  expect(Object.keys(volumesWith(0) ?? {}).length).toBeGreaterThan(5);
-  expect(volumesWith(2_000)).toEqual(volumesWith(0));
+test.each([
+  { named: "eastus,westeurope", buildContext: "./node_modules/kvorum" },
+  { named: "deploy", buildContext: "." },
+])("containers: a delay in $named changes neither the project nor its volumes", ({ named, buildContext }) => {
+  const print = (topology: Topology, reference: string) =>
+    parse(composeFileOf(topology, { named: reference, buildContext, portOffset: 0 }), { merge: true });
+  const plain = print(topologyFrom(named), named);
+  for (const delayMs of [2_000, 0]) {
+    const embedded = JSON.stringify(withReplicationDelays(topologyFrom(named), () => delayMs));
+    const { name, volumes } = print(createTopology(JSON.parse(embedded), { source: "test" }), embedded);
+    expect({ name, volumes }).toEqual({ name: plain.name, volumes: plain.volumes });
+  }
 });
