@@ -5,6 +5,9 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import { pathToFileURL } from "node:url";
+import { mustExist } from "@kvorum/base";
+import { findProcessInfo } from "@kvorum/runtime/platform";
+import { vi } from "vitest";
 import { ROOT } from "../../support/run-tool.ts";
 
 export const DENO: string = join(ROOT, "node_modules", "deno", "deno");
@@ -52,6 +55,14 @@ export class StoreProcess {
       throw new Error(`the process ended with ${await exited}`);
     }
     return JSON.parse(value) as Reply;
+  }
+
+  /** Stops the process until the result is disposed. Needs /proc. */
+  async pause(): Promise<Disposable> {
+    const { child } = mustExist(this.#running, "a running process");
+    child.kill("SIGSTOP");
+    await vi.waitUntil(() => findProcessInfo(child.pid ?? 0)?.state === "stopped", { timeout: 30_000 });
+    return { [Symbol.dispose]: () => void child.kill("SIGCONT") };
   }
 
   async end(how: ProcessEnd): Promise<void> {

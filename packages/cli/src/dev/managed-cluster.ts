@@ -67,7 +67,8 @@ export async function startManagedCluster(
     };
     return { record, isNew, [Symbol.asyncDispose]: stop };
   } catch (cause) {
-    if (KvorumError.from(cause).code !== "data_locked") {
+    const { code, details } = KvorumError.from(cause);
+    if (code !== "data_locked" || details.isBeyondLocks === true) {
       throw cause;
     }
     const remedy = `to share it: --cluster ${dataDirectory}\nto start a separate one: --data DIR\nto stop it: kvorum down`;

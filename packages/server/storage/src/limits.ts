@@ -95,6 +95,12 @@ export const LOCK_POLL_INTERVAL_MS = 25;
 export const LOCK_ATTEMPTS_MAX = 8;
 /** Random backoff between attempts, in ms: much longer than one attempt. */
 export const LOCK_BACKOFF_MS_MAX = 50;
+/** How much rounding can make two views of a file's time differ, in ms. */
+export const FILE_TIME_MS = 1;
+/** The same through a mount that shows whole seconds. FAT has steps of two. */
+export const COARSE_FILE_TIME_MS = 2_000;
+/** Unrelated file systems share the inode numbers up to this one: a root has 1 or 2, and 256 on Btrfs. */
+export const RESERVED_INODE_MAX = 256;
 /** Children or records per node of the memory store's tree: small copies per write, a depth of 4 at 10^6 records. */
 export const TREE_NODE_ITEMS_MAX = 32;
 

@@ -22,7 +22,7 @@ export type { StoredLog as OfflineLog };
 export async function openLogOffline(directory: string): Promise<StoredLog> {
   const logDirectory = join(directory, "log");
   try {
-    await assertNotLocked(directory);
+    assertNotLocked(directory);
     assertHasLog(logDirectory);
     return readLog(logDirectory);
   } catch (error) {

@@ -14,7 +14,10 @@ export function describeSilence(path: string, pid: number): string {
 }
 
 /** @param locked the data_locked of the store's directory */
-export function findObstacle(path: string, directory: string, { details }: KvorumError): Obstacle {
+export function findObstacle(path: string, directory: string, { details, message, remedy }: KvorumError): Obstacle {
+  if (details.isBeyondLocks === true) {
+    return { kind: "refusing", message: `${message}; ${remedy}` };
+  }
   const inUse = `${path} is in use by ${holderOf(details.pid)}`;
   const refusal = findRefusal(directory, details.isEarlierRelease === true);
   return refusal === undefined

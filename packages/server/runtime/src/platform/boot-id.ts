@@ -21,9 +21,14 @@ export function readKernelBootId(): string | null {
 
 /** Whether the machine has certainly not rebooted since `readBootId` returned this. */
 export function isThisBoot(bootId: string | null): boolean {
-  return bootId?.startsWith(BOOT_TIME_PREFIX) === true
+  return bootId !== null && isBootTime(bootId)
     ? Math.abs(Number(bootId.slice(BOOT_TIME_PREFIX.length)) - bootedAtMs()) <= BOOT_TIME_TOLERANCE_MS
     : bootId !== null && bootId === readKernelBootId();
+}
+
+/** Whether it is from a system without a kernel's id, such as macOS or Windows. */
+export function isBootTime(bootId: string | null): boolean {
+  return bootId?.startsWith(BOOT_TIME_PREFIX) === true;
 }
 
 function bootedAtMs(): number {

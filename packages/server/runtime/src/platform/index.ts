@@ -1,4 +1,4 @@
-export { isThisBoot, readBootId, readKernelBootId } from "./boot-id.ts";
+export { isBootTime, isThisBoot, readBootId, readKernelBootId } from "./boot-id.ts";
 export {
   CONTROL_DIRECTORY_VARIABLE,
   type ControlSignal,
@@ -8,6 +8,12 @@ export {
   signalByFile,
 } from "./control-files.ts";
 export { flushFile, flushFileData, syncDirectory } from "./flush.ts";
+export {
+  hasCertainlyExited,
+  INITIAL_PID_NAMESPACE,
+  type NamespacedProcess,
+  readPidNamespace,
+} from "./pid-namespace.ts";
 export { livenessOf, type ProcessIdentity, readProcessIdentity } from "./process-identity.ts";
 export {
   findProcessInfo,

@@ -2,7 +2,8 @@
 //
 //   identity.json   the owning cluster and datacenter, written once, before anything else
 //   history         the id of the data's history, and whether the cluster is provisional (history-file.ts)
-//   lock            the process that has it open (directory-lock.ts)
+//   lock            the process that has it open (lock-mark.ts)
+//   kvorum-holder/  excludes the processes that file locks do not reach (holder-record.ts)
 //   log/files/      the log (log-file/); beside it holder/, the lock (kernel-lock.ts) and an embedded store's address, and newest-N (open-log.ts)
 //   state.json …    the state and its checkpoint (state-directories.ts)
 //   ballast         space reserved for a full disk (disk/ballast.ts)
@@ -24,7 +25,7 @@ import { isStateIntact } from "../lmdb/scrub.ts";
 import { type DirectoryEnd, findStateFiles, POINTER_FILE, StateDirectories } from "../lmdb/state-directories.ts";
 import { hasLog } from "../log-file/open-log.ts";
 import { checkIdentity, type DataIdentity, readIdentity, writeIdentity } from "./data-identity.ts";
-import { acquireDirectoryLock, type DirectoryLock } from "./directory-lock.ts";
+import { acquireDirectoryLock, type DirectoryLock, refuseHolderBeyondLocks } from "./directory-lock.ts";
 
 export interface DataDirectory {
   readonly logDirectory: string;
@@ -76,6 +77,7 @@ export async function openDataDirectory(
     );
     await checkIdentity(directory, identity);
     if (diskSpaceOf(directory).freeBytes < BALLAST_STEP_BYTES / 2) {
+      refuseHolderBeyondLocks(directory); // The ballast would be that holder's.
       new Ballast(directory).release(BALLAST_STEP_BYTES);
     }
     const lock = await acquireDirectoryLock(directory, waitMs);

@@ -1,22 +1,23 @@
-// One process per data directory. The kernel lock (kernel-lock.ts) excludes others. The file `lock` records which
-// process has the directory open, and in which boot. If it still exists at the next start, the last shutdown was
-// unclean, or the directory is a copy of an open one.
-import { readdirSync, rmSync, writeFileSync } from "node:fs";
-import { readFile } from "node:fs/promises";
+// One process per data directory. The kernel lock (kernel-lock.ts) excludes the processes that it reaches, and the holder record
+// (holder-record.ts) all others. The file `lock` (lock-mark.ts) tells the next holder how this one ended.
+import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { codeOf, KvorumError } from "@kvorum/base";
+import { KvorumError } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
 import { findFileId } from "../disk/file-id.ts";
 import { isRunning, NO_PROCESS, ownProcessIdentity, type ProcessIdentity } from "../disk/process-identity.ts";
 import { LOCK_POLL_INTERVAL_MS, LOCK_WAIT_MS } from "../limits.ts";
-import { findLockHolder, lockFileIn, tryKernelLock } from "./kernel-lock.ts";
+import { beyondLocks, findRecordRefusal, HolderRecord } from "./holder-record.ts";
+import { findLockHolder, type KernelLock, lockFileIn, tryKernelLock } from "./kernel-lock.ts";
+import { isMarkBeyondLocks, type LockMark, readMark, writeMark } from "./lock-mark.ts";
+import { type LockScope, readLockScope } from "./lock-scope.ts";
 
 export interface DirectoryLock {
   /** The previous holder, if it shut down uncleanly. */
   readonly abandonedBy: ProcessIdentity | undefined;
   /**
    * False after release, and once the directory was deleted, moved or replaced. Its path may then lead to the files of another
-   * holder, so nothing is recorded any more.
+   * holder, so nothing is recorded any more. Also false once the holder record was deleted, which admits another holder.
    */
   isHeld(): boolean;
   /** Records a clean shutdown. Precondition: the state is flushed and will not change. */
@@ -28,38 +29,41 @@ export interface DirectoryLock {
   release(): void;
 }
 
-/** The contents of the file `lock`. */
-interface LockMark extends ProcessIdentity {
-  /** The directory that the process locked, since the file is copied with it. Absent in the marks of 2dd0e12 and earlier. */
-  readonly directoryId?: string | undefined;
-  /** Absent in the marks of 0.8.0 and earlier, whose embedded stores serve no other process. */
-  readonly canShare?: true;
+interface Locks {
+  readonly lock: KernelLock;
+  readonly holder: HolderRecord;
 }
 
 /** Waits up to `waitMs` for the holder to end. @throws KvorumError data_locked */
 export async function acquireDirectoryLock(directory: string, waitMs = LOCK_WAIT_MS): Promise<DirectoryLock> {
   const path = join(directory, "lock");
-  const lock = await waitForKernelLock(directory, path, waitMs);
-  // Read after the attempt: the previous holder may have ended, or a contender may have won, in the meantime.
-  const abandonedBy = await readMark(path);
-  if (lock === null) {
-    throw lockedBy(path, abandonedBy);
-  }
-  const { isHeld, release } = lock;
+  const { lock, holder } = await waitForLocks(directory, waitMs);
+  const release = (): void => {
+    holder.remove();
+    lock.release();
+  };
   const record = (mark: LockMark | undefined): void => {
-    if (isHeld()) {
+    if (lock.isHeld()) {
       writeMark(path, mark);
     }
   };
+  let abandonedBy: LockMark | undefined;
   try {
-    record({ ...ownProcessIdentity(), hasKernelLock: true, canShare: true, directoryId: findFileId(directory) });
+    abandonedBy = readMark(path);
+    record({
+      ...ownProcessIdentity(),
+      hasKernelLock: true,
+      canShare: true,
+      hasRecord: true,
+      directoryId: findFileId(directory),
+    });
   } catch (error) {
     release();
     throw error;
   }
   return {
     abandonedBy,
-    isHeld,
+    isHeld: () => lock.isHeld() && holder.isInPlace(),
     markClean: () => record(undefined),
     restoreRecord: () => record(abandonedBy),
     distrust: () => record({ pid: NO_PROCESS, startTicks: null, bootId: null }),
@@ -68,9 +72,10 @@ export async function acquireDirectoryLock(directory: string, waitMs = LOCK_WAIT
 }
 
 /** Does not acquire the lock. @throws KvorumError data_locked */
-export async function assertNotLocked(directory: string): Promise<void> {
+export function assertNotLocked(directory: string): void {
+  refuseHolderBeyondLocks(directory);
   const path = join(directory, "lock");
-  const mark = await readMark(path);
+  const mark = readMark(path);
   if (
     mark !== undefined &&
     isRunning(mark) &&
@@ -80,20 +85,63 @@ export async function assertNotLocked(directory: string): Promise<void> {
   }
 }
 
-async function waitForKernelLock(
-  directory: string,
-  markPath: string,
-  waitMs: number,
-): ReturnType<typeof tryKernelLock> {
+/**
+ * Changes nothing, unlike a test of the kernel lock.
+ * @throws KvorumError data_locked — a process that file locks do not reach may have the directory open
+ */
+export function refuseHolderBeyondLocks(directory: string): void {
+  const refusal = existsSync(directory) ? findRefusal(directory, readLockScope(directory)) : undefined;
+  if (refusal !== undefined) {
+    throw refusal;
+  }
+}
+
+async function waitForLocks(directory: string, waitMs: number): Promise<Locks> {
   const deadlineMs = realTime.nowMs() + waitMs;
+  const scope = readLockScope(directory);
+  const path = join(directory, "lock");
   for (;;) {
-    const mark = await readMark(markPath);
-    const lock = mark !== undefined && isCertainlyHeld(directory, mark) ? null : await tryKernelLock(directory);
-    if (lock !== null || realTime.nowMs() >= deadlineMs) {
-      return lock;
+    const mark = readMark(path);
+    const refusal = findRefusal(directory, scope);
+    const isHeld = refusal !== undefined || (mark !== undefined && isCertainlyHeld(directory, mark));
+    const locks = isHeld ? null : await tryLocks(directory, scope);
+    if (locks !== null) {
+      return locks;
+    }
+    if (realTime.nowMs() >= deadlineMs) {
+      // Read again: a contender may have won in the meantime.
+      throw refusal ?? lockedBy(path, readMark(path));
     }
     await new Promise((resolve) => realTime.setTimeout(resolve, LOCK_POLL_INTERVAL_MS));
   }
+}
+
+async function tryLocks(directory: string, scope: LockScope): Promise<Locks | null> {
+  const holder = new HolderRecord(directory, scope);
+  let lock: KernelLock | null = null;
+  let locks: Locks | null = null;
+  try {
+    lock = await tryKernelLock(directory, () => holder.tryBeforeLock());
+    locks = lock !== null && holder.tryUnderLock() ? { lock, holder } : null;
+    return locks;
+  } finally {
+    if (locks === null) {
+      holder.remove();
+      lock?.release();
+    }
+  }
+}
+
+function findRefusal(directory: string, scope: LockScope): KvorumError | undefined {
+  const path = join(directory, "lock");
+  const mark = readMark(path);
+  // Deleting the mark would pass for a clean shutdown.
+  return mark !== undefined && isMarkBeyondLocks(path, mark, scope)
+    ? beyondLocks(directory, {
+        holder: `process ${mark.pid} of kvorum 0.9.0 or earlier`,
+        override: `empty the file ${path}`,
+      })
+    : findRecordRefusal(directory, scope);
 }
 
 /**
@@ -117,50 +165,6 @@ function mayHaveOpen(pid: number, path: string): boolean {
   } catch {
     return true; // It is another user's process.
   }
-}
-
-function writeMark(path: string, mark: LockMark | undefined): void {
-  if (mark === undefined) {
-    rmSync(path, { force: true });
-  } else {
-    writeFileSync(path, JSON.stringify(mark));
-  }
-}
-
-async function readMark(path: string): Promise<LockMark | undefined> {
-  try {
-    return parseMark(await readFile(path, "utf8"));
-  } catch (error) {
-    if (codeOf(error) === "ENOENT") {
-      return undefined;
-    }
-    throw error;
-  }
-}
-
-/** A malformed mark was torn by a crash, and counts as a dead process. */
-function parseMark(text: string): LockMark {
-  const gone: ProcessIdentity = { pid: NO_PROCESS, startTicks: null, bootId: null };
-  try {
-    const fields: unknown = JSON.parse(text);
-    return isMark(fields) ? fields : gone;
-  } catch {
-    return gone;
-  }
-}
-
-function isMark(fields: unknown): fields is LockMark {
-  return (
-    typeof fields === "object" &&
-    fields !== null &&
-    "pid" in fields &&
-    typeof fields.pid === "number" &&
-    "startTicks" in fields &&
-    (fields.startTicks === null || typeof fields.startTicks === "string") &&
-    "bootId" in fields &&
-    (fields.bootId === null || typeof fields.bootId === "string") &&
-    (!("directoryId" in fields) || typeof fields.directoryId === "string")
-  );
 }
 
 function lockedBy(path: string, mark: LockMark | undefined): KvorumError {

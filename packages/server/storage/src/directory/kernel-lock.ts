@@ -1,4 +1,4 @@
-// A lock that the kernel releases when its process ends, on every platform and across containers that share a directory.
+// A lock that the kernel releases when its process ends, on every platform and across the containers of one kernel.
 //
 // Node has no flock. LMDB keeps a table of its readers under such locks, so the holder is the only reader of an empty environment.
 // It works everywhere, and earlier releases use it. Its holder also takes the lock of descriptor-lock.ts, which it cannot lose.
@@ -26,8 +26,14 @@ export interface KernelLock {
   release(): void;
 }
 
-/** @returns null if another process or thread holds it */
-export async function tryKernelLock(dataDirectory: string): Promise<KernelLock | null> {
+/**
+ * @param mayContinue called before LMDB is opened, which overwrites the reader table of a holder that its locks do not reach
+ * @returns null if another process or thread holds it
+ */
+export async function tryKernelLock(
+  dataDirectory: string,
+  mayContinue = (): boolean => true,
+): Promise<KernelLock | null> {
   const directory = lockDirectoryIn(dataDirectory);
   // One level at a time, so that a data directory that was just deleted is not created again.
   for (const path of existsSync(directory) ? [] : [dirname(directory), directory]) {
@@ -39,7 +45,7 @@ export async function tryKernelLock(dataDirectory: string): Promise<KernelLock |
   }
   let environment: BinaryDatabase | null = null;
   try {
-    environment = await becomeOnlyReader(directory);
+    environment = mayContinue() ? await becomeOnlyReader(directory) : null;
   } finally {
     if (environment === null) {
       descriptorLock.release();

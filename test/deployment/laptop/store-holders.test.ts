@@ -1,0 +1,106 @@
+// The holders and openers across a mount without locks that store-sequences.test.ts does not draw.
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { openLogOffline } from "@kvorum/storage";
+import { test as base, expect } from "vitest";
+import { Workplace } from "../../support/kvorum.ts";
+import { findMountObstacle } from "./lockless-mount.ts";
+import { DOCKER_DESKTOP, MountedStore, REFUSAL, type Side } from "./mounted-store.ts";
+
+const SIDE_PAIRS = [
+  ["host", "mount"],
+  ["mount", "host"],
+] as const;
+const obstacle = findMountObstacle();
+
+const test = base.extend<{ workplace: Workplace; store: MountedStore }>({
+  workplace: async ({ skip }, use) => {
+    skip(obstacle !== null, obstacle ?? "");
+    await using workplace = new Workplace();
+    await use(workplace);
+  },
+  store: async ({ workplace }, use) => {
+    await using store = new MountedStore(workplace.directory);
+    await use(store);
+  },
+}).concurrent;
+
+async function hold(store: MountedStore, side: Side): Promise<Side> {
+  await store.open(side);
+  await store.write(side);
+  return side;
+}
+
+/** Leaves the files of a holder of 0.9.0. */
+function removeRecord({ root }: Side): void {
+  const mark = join(root, "data", "lock");
+  writeFileSync(mark, readFileSync(mark, "utf8").replace('"hasRecord":true,', ""));
+  rmSync(join(root, "data", "kvorum-holder"), { recursive: true, force: true });
+}
+
+test("a mount without locks: commands and offline readers are refused", async ({ store, workplace }) => {
+  const holder = await hold(store, store.addSide("mount", DOCKER_DESKTOP));
+  const { exitCode, stdout } = await workplace.run("set", '["a"]', "1", "--embedded", "host/data", "--json");
+  expect({ exitCode, ...JSON.parse(stdout) }).toMatchObject({ exitCode: 3, ...REFUSAL });
+  await expect(openLogOffline(join(store.source, "data"))).rejects.toMatchObject({ ...REFUSAL.error });
+  await store.write(holder);
+});
+
+test.for(SIDE_PAIRS)(
+  "a mount without locks: chown on the %s does not make a store pass for a copy on the %s",
+  async ([first, second], { store }) => {
+    const sides = { host: store.addSide("host"), mount: store.addSide("mount", DOCKER_DESKTOP) };
+    await hold(store, sides[first]);
+    store.run(`chown -R "$(id -u)" ${sides[first].root}/data`);
+    expect(await store.tryOpen(sides[second])).toEqual(REFUSAL);
+    await store.write(sides[first]);
+  },
+);
+
+test("a mount without locks: a store opens after a restart of Docker Desktop's VM", async ({ store }) => {
+  await (await hold(store, store.addSide("mount", DOCKER_DESKTOP))).process.end("kill");
+  await store.open(store.addSide("mount", { ...DOCKER_DESKTOP, boot: "second" }));
+});
+
+test("a mount without locks: another machine with the same device number is refused", async ({ store }) => {
+  const release = "6.1.0-amd64";
+  await (await hold(store, store.addSide("mount", { boot: "first", release }))).process.end("kill");
+  await store.openByRemedy(store.addSide("mount", { boot: "second", release }));
+});
+
+test("a mount without locks: a store on a local disk opens after a reboot", async ({ store }) => {
+  await (await hold(store, store.addSide("host", { boot: "first", release: "6.1.0-amd64" }))).process.end("kill");
+  await store.open(store.addSide("host"));
+});
+
+test("a mount without locks: a holder whose record was deleted acknowledges no more writes", async ({ store }) => {
+  const holder = await hold(store, store.addSide("host"));
+  await store.openByRemedy(store.addSide("mount", DOCKER_DESKTOP));
+  const reply = await holder.process.send({ kind: "write", handle: "data", key: 1 });
+  expect(reply).toMatchObject({ error: { code: "data_mismatch" } });
+});
+
+test("a mount without locks: a torn record and a stray file are replaced, but not a later format", async ({
+  store,
+}) => {
+  const side = await hold(store, store.addSide("host"));
+  await side.process.end("kill");
+  store.run("cd data/kvorum-holder; truncate -s 9 *; touch .DS_Store");
+  await store.open(side);
+  await side.process.end("kill");
+  store.run(`sed -i 's/"formatVersion":1/"formatVersion":2/' data/kvorum-holder/*`);
+  await store.openByRemedy(side);
+});
+
+test.for(SIDE_PAIRS)(
+  "a mount without locks: a holder of 0.9.0 on the %s excludes the %s, but not from a copy",
+  async ([first, second], { store }) => {
+    const holder = await hold(store, store.addSide(first));
+    const opener = store.addSide(second);
+    using _pause = await holder.process.pause();
+    removeRecord(holder);
+    store.run("cp -a data copy");
+    await store.open(opener, "copy");
+    await store.openByRemedy(opener);
+  },
+);
