@@ -44,7 +44,9 @@ const COMMANDS = {
     return await COMMANDS.read(command);
   },
   read: async ({ handle }) => ({ keys: await read(handles.get(handle)) }),
-  write: async ({ handle, key }) => ({ ok: (await handles.get(handle).set([key], true)).ok }),
+  write: async ({ handle, key, sizeBytes }) => ({
+    ok: (await handles.get(handle).set([key], sizeBytes ? "x".repeat(sizeBytes) : true)).ok,
+  }),
   close: ({ handle }) => {
     handles.get(handle).close();
     handles.delete(handle);

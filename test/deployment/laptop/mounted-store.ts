@@ -56,9 +56,9 @@ export class MountedStore implements AsyncDisposable {
     expect(await this.tryOpen(side, name)).toEqual({ keys: this.acknowledged });
   }
 
-  async write({ process }: Side): Promise<void> {
+  async write({ process }: Side, sizeBytes?: number): Promise<void> {
     const key = this.acknowledged.length;
-    expect(await process.send({ kind: "write", handle: "data", key })).toEqual({ ok: true });
+    expect(await process.send({ kind: "write", handle: "data", key, sizeBytes })).toEqual({ ok: true });
     this.acknowledged.push(key);
   }
 
@@ -71,7 +71,7 @@ export class MountedStore implements AsyncDisposable {
     const reply = await this.tryOpen(side, name);
     expect(reply).toEqual(REFUSAL);
     const advice = /(delete the directory|empty the file) ([^\s;]+)/.exec(reply.error?.message ?? "");
-    const path = mustExist(advice?.[2], "the path in the remedy");
+    const path = mustExist(advice?.[2], "the path in the remedy").replace(side.root, this.source);
     if (advice?.[1] === "empty the file") {
       truncateSync(path);
     } else {

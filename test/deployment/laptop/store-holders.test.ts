@@ -57,6 +57,17 @@ test.for(SIDE_PAIRS)(
   },
 );
 
+test("a mount without locks: its cached file sizes hide no write of the previous holder", async ({ store }) => {
+  const sides = [store.addSide("mount"), store.addSide("host")];
+  for (let round = 0; round < 20; round++) {
+    for (const side of sides) {
+      await store.open(side);
+      await store.write(side, side.name === "host" ? 60_000 : 1);
+      await store.close(side);
+    }
+  }
+});
+
 test("a mount without locks: a store opens after a restart of Docker Desktop's VM", async ({ store }) => {
   await (await hold(store, store.addSide("mount", DOCKER_DESKTOP))).process.end("kill");
   await store.open(store.addSide("mount", { ...DOCKER_DESKTOP, boot: "second" }));

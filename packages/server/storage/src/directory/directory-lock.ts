@@ -11,6 +11,7 @@ import { beyondLocks, findRecordRefusal, HolderRecord } from "./holder-record.ts
 import { findLockHolder, type KernelLock, lockFileIn, tryKernelLock } from "./kernel-lock.ts";
 import { isMarkBeyondLocks, type LockMark, readMark, writeMark } from "./lock-mark.ts";
 import { type LockScope, readLockScope } from "./lock-scope.ts";
+import { refreshAttributes } from "./refresh-attributes.ts";
 
 export interface DirectoryLock {
   /** The previous holder, if it shut down uncleanly. */
@@ -37,7 +38,8 @@ interface Locks {
 /** Waits up to `waitMs` for the holder to end. @throws KvorumError data_locked */
 export async function acquireDirectoryLock(directory: string, waitMs = LOCK_WAIT_MS): Promise<DirectoryLock> {
   const path = join(directory, "lock");
-  const { lock, holder } = await waitForLocks(directory, waitMs);
+  const scope = readLockScope(directory);
+  const { lock, holder } = await waitForLocks(directory, scope, waitMs);
   const release = (): void => {
     holder.remove();
     lock.release();
@@ -49,6 +51,9 @@ export async function acquireDirectoryLock(directory: string, waitMs = LOCK_WAIT
   };
   let abandonedBy: LockMark | undefined;
   try {
+    if (!scope.isLocal) {
+      refreshAttributes(directory);
+    }
     abandonedBy = readMark(path);
     record({
       ...ownProcessIdentity(),
@@ -96,9 +101,8 @@ export function refuseHolderBeyondLocks(directory: string): void {
   }
 }
 
-async function waitForLocks(directory: string, waitMs: number): Promise<Locks> {
+async function waitForLocks(directory: string, scope: LockScope, waitMs: number): Promise<Locks> {
   const deadlineMs = realTime.nowMs() + waitMs;
-  const scope = readLockScope(directory);
   const path = join(directory, "lock");
   for (;;) {
     const mark = readMark(path);
