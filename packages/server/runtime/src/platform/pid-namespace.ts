@@ -31,8 +31,9 @@ export function hasCertainlyExited(wanted: NamespacedProcess): boolean {
   if (process.platform !== "linux" || (own !== null && own === wanted.pidNamespace)) {
     return (wanted.pidNamespace ?? own) === own && findProcessInfo(wanted.pid) === undefined;
   }
+  const isOtherSystem = wanted.pidNamespace?.startsWith("pid:") === false;
   // The mount option hidepid hides other users' processes, such as the first.
-  if (own !== INITIAL_PID_NAMESPACE || readProc("1/stat") === null) {
+  if (isOtherSystem || own !== INITIAL_PID_NAMESPACE || readProc("1/stat") === null) {
     return false;
   }
   return !readdirSync("/proc").some((name) => Number.isInteger(Number(name)) && mayBe(Number(name), wanted));

@@ -41,8 +41,13 @@ export async function acquireDirectoryLock(directory: string, waitMs = LOCK_WAIT
   const scope = readLockScope(directory);
   const { lock, holder } = await waitForLocks(directory, scope, waitMs);
   const release = (): void => {
-    holder.remove();
-    lock.release();
+    try {
+      if (lock.isHeld()) {
+        holder.remove();
+      }
+    } finally {
+      lock.release();
+    }
   };
   const record = (mark: LockMark | undefined): void => {
     if (lock.isHeld()) {

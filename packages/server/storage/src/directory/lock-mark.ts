@@ -32,10 +32,11 @@ export function isMarkBeyondLocks(path: string, mark: LockMark, own: LockScope):
   const isOtherSystem = isBootTime(mark.bootId) !== isBootTime(own.bootId);
   const isOtherMount =
     !own.isLocal || (process.platform === "linux" ? hasMajor(own.device) && !hasMajor(device) : isOtherSystem);
-  // Another system may have other inode numbers. A copy that preserves times sets the time of the last status change.
+  // Another system may have other inode numbers. A copy that preserves times has a later status change.
   const stats = statSync(path, { throwIfNoEntry: false });
   const isSameFile =
-    findFileId(dirname(path)) === `${own.device}-${inode}` || (isOtherSystem && stats?.ctimeMs === stats?.mtimeMs);
+    findFileId(dirname(path)) === `${own.device}-${inode}` ||
+    (isOtherSystem && stats !== undefined && stats.ctimeMs <= stats.mtimeMs);
   return (
     isOtherMount && isSameFile && !(isThisBoot(mark.bootId) && hasCertainlyExited({ ...mark, pidNamespace: null }))
   );

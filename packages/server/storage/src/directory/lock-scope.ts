@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync, realpathSync, statfsSync, statSync } from "node:fs";
 import { hostname, release } from "node:os";
-import { INITIAL_PID_NAMESPACE, isThisBoot, readBootId, readPidNamespace } from "@kvorum/runtime/platform";
+import { INITIAL_PID_NAMESPACE, isBootTime, isThisBoot, readBootId, readPidNamespace } from "@kvorum/runtime/platform";
 
 /** The types of statfs(2) on Linux. One that is missing here is treated as shared, which is the safe mistake. */
 const LOCAL_TYPES = Object.values({
@@ -50,9 +50,13 @@ export function doesLockDecide({ holder, own }: { readonly holder: LockScope; re
   if (holder.isLocal && own.isLocal) {
     return true;
   }
-  return isThisBoot(holder.bootId)
-    ? holder.device === own.device
-    : own.machine !== null && holder.machine === own.machine;
+  const isSameDevice = holder.device === own.device;
+  if (isThisBoot(holder.bootId)) {
+    return isSameDevice;
+  }
+  // Without access to /proc, as in Deno with few permissions, one boot of Linux may look like two.
+  const mayBeThisBoot = process.platform === "linux" && [holder.bootId, own.bootId].some(isBootTime);
+  return own.machine !== null && holder.machine === own.machine && (isSameDevice || !mayBeThisBoot);
 }
 
 function isOnLocalDisk(directory: string, type: number | undefined): boolean {

@@ -20,8 +20,8 @@ export interface FileLocation {
 
 /** Precondition: the file was just created. */
 export function readFileOrigin(descriptor: number, { path, isLocal }: FileLocation): FileOrigin {
-  const { ino, ctimeMs } = fstatSync(descriptor, { bigint: true });
-  return { inode: String(ino), createdAtMs: Number(ctimeMs), ancestors: isLocal ? listAncestors(path) : [] };
+  const { ino, mtimeMs } = fstatSync(descriptor, { bigint: true });
+  return { inode: String(ino), createdAtMs: Number(mtimeMs), ancestors: isLocal ? listAncestors(path) : [] };
 }
 
 /** macOS moves the creation time of a copy back to the time of modification that it preserves, so that must be later. */
