@@ -204,7 +204,9 @@ class Run {
     });
     try {
       // A suspension is also the cause of any other error.
-      const findings = await this.#findings().finally(() => suspension.check());
+      const findings = await this.#findings()
+        .catch((thrown: unknown) => Promise.reject(this.#settings.explain(thrown)))
+        .finally(() => suspension.check());
       // Node reports a script's unhandled rejections between iterations of the event loop, which virtual time rarely needs.
       await (this.#participants.script && nextIteration());
       const report = buildReport({ ...this.#options, load: this.#load }, findings);

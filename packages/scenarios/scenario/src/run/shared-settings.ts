@@ -1,5 +1,5 @@
 // The faults and settings of a cluster, which a run shares with the cluster's owner and with other runs. A run leaves them as it found them.
-import { formatExactMs } from "@kvorum/base";
+import { formatExactMs, KvorumError } from "@kvorum/base";
 import {
   type Cluster,
   type ClusterNode,
@@ -47,6 +47,18 @@ export class SharedSettings {
     // They may be those of a concurrent run, and restoring them after that run has ended would leave them forever.
     const isOwners = found.texts.length > 0 && !(await this.#isolation?.hasConcurrentRun());
     this.#found = isOwners ? found : { ...NO_CONDITIONS, texts: found.texts };
+  }
+
+  /** Adds the conditions to a timeout that ends the run without a report, since they may have caused it. */
+  explain(cause: unknown): unknown {
+    const { texts } = this.#found;
+    return cause instanceof KvorumError && cause.retryable && texts.length > 0
+      ? new KvorumError(cause.code, `${cause.message}. Injected or set before this run: ${texts.join("; ")}`, {
+          cause,
+          details: cause.details,
+          remedy: "heal the cluster's faults first, or inject them in the scenario's timeline",
+        })
+      : cause;
   }
 
   /** Undefined if the run found none. Call it after the run has undone its own changes. */
