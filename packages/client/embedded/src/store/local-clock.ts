@@ -54,11 +54,12 @@ export function createLocalClock(wallNowMs: () => number): Clock {
     },
     callSoon(callback) {
       const nowMs = now();
-      const mayFollow = nowMs - loopedAtMs < MICROTASK_RUN_MS_MAX;
+      // In real time: an overdue timer stops the clock, and cannot fire until a step yields.
+      const mayFollow = nowMs + blockedMs - loopedAtMs < MICROTASK_RUN_MS_MAX;
       stepDueAtMs = Math.min(stepDueAtMs, nowMs);
       const step = (): void => {
         const startedAtMs = now(); // Also accounts for the delay of this step.
-        loopedAtMs = mayFollow ? loopedAtMs : startedAtMs;
+        loopedAtMs = mayFollow ? loopedAtMs : startedAtMs + blockedMs;
         stepDueAtMs = NEVER;
         callback();
       };
