@@ -59,3 +59,12 @@ test.for(["scenario check", "run", "run --on sim --seeds 1..2", "sweep --vary du
     expect([exitCode, stderr]).toEqual([2, expect.stringContaining("is the primary region; use one of ap-south-1")]);
   },
 );
+
+test("run --set: a built-in scenario expects a region's delay, and a delay without effect is named", async () => {
+  await using place = new Workplace();
+  const delays = [0, 2].flatMap((i) => ["--set", `topology.regions.${i}.replicationDelayMs=2000`]);
+  const { verdict, regions, warnings } = await place.json<Report>(...RUN, ...delays);
+  expect(verdict).toBe("passed");
+  expect(regions.find(({ region }) => region === "ap-south-1")?.replicationLagMs?.p50).toBeCloseTo(2_000, -2);
+  expect(warnings).toContain("The delay of us-east-1 had no effect, because it is the primary region.");
+});

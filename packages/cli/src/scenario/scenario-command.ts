@@ -122,7 +122,7 @@ async function loadForRun({ directory }: CliContext, options: ScenarioOptions): 
   const settings = parseSettings(options.set ?? []);
   const loaded = await loadOnTopology(file, topology === undefined ? undefined : loadTopology(directory, topology), on);
   if (cluster === undefined) {
-    const changed = withOverrides(loaded, settings);
+    const changed = await withOverrides(loaded, settings);
     requireMeasurable(changed);
     return changed;
   }
@@ -131,10 +131,13 @@ async function loadForRun({ directory }: CliContext, options: ScenarioOptions): 
     throw new KvorumError("invalid_argument", `--set cannot change ${fixed} of a running cluster: omit --cluster`);
   }
   if (!isBuiltIn(file)) {
-    return withOverrides(loaded, settings);
+    return await withOverrides(loaded, settings);
   }
   const record = mustFindCluster(directory, cluster);
-  return withOverrides(onTopology(loaded, record.topology, { isWanEmulated: await hasEmulatedWan(record) }), settings);
+  return await withOverrides(
+    onTopology(loaded, record.topology, { isWanEmulated: await hasEmulatedWan(record) }),
+    settings,
+  );
 }
 
 /** A scenario may run on any clock, but is known to pass only on those it declares. */

@@ -40,12 +40,13 @@ serveTasks(async ({ file, topology, seed, command, overrides, settings }: SeedTa
   const known = loaded.get(file);
   const scenario = await (known === undefined ? loadOnTopology(file, topology) : reloaded(known, "sim"));
   loaded.set(file, scenario);
-  const point = settings === undefined ? withOverrides(scenario, overrides ?? {}) : withSettings(scenario, settings);
+  const point =
+    settings === undefined ? await withOverrides(scenario, overrides ?? {}) : withSettings(scenario, settings);
   // A sweep has checked its points together.
   if (overrides !== undefined) {
     requireMeasurable(point);
   }
-  return withMappingNotes(await runSeed(point, seed, command), scenario);
+  return withMappingNotes(await runSeed(point, seed, command), point);
 }, hasLoadedPackages);
 
 async function runSeed({ scenario, play, topology }: LoadedScenario, seed: number, command: string): Promise<Report> {

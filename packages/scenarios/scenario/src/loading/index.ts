@@ -6,10 +6,10 @@ export {
   loadScenarioFile,
   reloaded,
   shownPath,
-  withOverrides,
   withSettings,
 } from "./load-scenario-file.ts";
 export { loadOnTopology, onTopology, withMappingNotes } from "./on-topology.ts";
 export { requireCapabilities } from "./require-capabilities.ts";
 export { requireMeasurable, requireMeasurableAtSome } from "./require-measurable.ts";
 export { signalledDatacenters } from "./signalled-datacenters.ts";
+export { withOverrides } from "./with-overrides.ts";

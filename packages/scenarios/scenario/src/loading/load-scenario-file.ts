@@ -26,7 +26,6 @@ import { findRegionProblems, withClientsOf } from "../schema/scenario-regions.ts
 import type { Scenario } from "../schema/scenario-schema.ts";
 import type { Play } from "../script/stage.ts";
 import { applySettings } from "../settings/apply-settings.ts";
-import { isTopologyPath, mustFindSetting } from "../settings/setting-paths.ts";
 import type { Settings } from "../settings/setting-values.ts";
 import { isBuiltIn, libraryNames, MODULE_SUFFIXES } from "./find-scenario.ts";
 import { importScript } from "./import-script.ts";
@@ -96,24 +95,6 @@ export function withSettings(loaded: LoadedScenario, settings: Settings): Loaded
   const { input, topology, play, readTable } = loaded;
   const source = { input, topology, isPlayed: play !== null, readTable };
   return { ...loaded, ...applySettings(source, settings, (name) => loadTopologySetting(loaded.file, name)) };
-}
-
-/**
- * For `run --set`. Unlike a point of a sweep, the run keeps the checks that a mapping added, unless its links change.
- * @throws KvorumError invalid_argument — as withSettings
- */
-export function withOverrides(loaded: LoadedScenario, settings: Settings): LoadedScenario {
-  const paths = Object.keys(settings);
-  if (paths.length === 0) {
-    return loaded;
-  }
-  for (const path of paths) {
-    mustFindSetting({ ...loaded, isPlayed: loaded.play !== null }, path);
-  }
-  const changed = withSettings(loaded, settings);
-  const { expectations } = changed.scenario;
-  const added = paths.some(isTopologyPath) ? [] : loaded.scenario.expectations.slice(expectations.length);
-  return { ...changed, scenario: { ...changed.scenario, expectations: [...expectations, ...added] } };
 }
 
 /** A setting comes from the command line, so it is relative to the working directory. A file beside the scenario is found too. */

@@ -120,3 +120,19 @@ test("requireCapabilities: the cluster must have the scenario's links, and emula
   );
   await expect(checkOn({ ...PROCESSES, topology }, false)).rejects.toThrow("this cluster emulates no WAN");
 });
+
+test("requireCapabilities: the cluster must have the scenario's delays, and may have others", async () => {
+  const scenario = scenarioWith("{ at: 0s, fault: { kind: heal } }");
+  const { topology: plain } = PROCESSES;
+  const delayed = {
+    ...plain,
+    regions: plain.regions.map((it, i) => (i === 1 ? { ...it, replicationDelayMs: 2_000 } : it)),
+  };
+  const on = (cluster: typeof plain, topology: typeof plain) =>
+    requireCapabilities(
+      { record: { ...PROCESSES, topology: cluster }, primaryRegion: plain.primaryRegion },
+      { scenario, topology },
+    );
+  await expect(on(plain, delayed)).rejects.toThrow("--lag europe-west3=2000ms");
+  await expect(Promise.all([on(delayed, delayed), on(delayed, plain)])).resolves.toHaveLength(2);
+});

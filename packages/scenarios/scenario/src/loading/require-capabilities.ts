@@ -6,7 +6,14 @@ import type { FaultName } from "@kvorum/cluster";
 import { type ClusterRecord, findSharedProcesses } from "@kvorum/launchers";
 import { PAUSE_MS_MAX } from "@kvorum/protocol";
 import { REGION_LEASE_MS_DEFAULT } from "@kvorum/replica";
-import { CLOUD_REGIONS, clientRegionsOf, createLatencyMatrix, datacentersOf, type Topology } from "@kvorum/wan";
+import {
+  CLOUD_REGIONS,
+  clientRegionsOf,
+  createLatencyMatrix,
+  datacentersOf,
+  replicationDelayMsOf,
+  type Topology,
+} from "@kvorum/wan";
 import { withClientsOf } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import { isBuiltIn } from "./find-scenario.ts";
@@ -34,6 +41,7 @@ export async function requireCapabilities(
     problemOfPrimaryRegion(record, primaryRegion, topology.primaryRegion) ??
     problemOfAbsentRegions(record.topology, { scenario, topology }) ??
     problemOfLinks(record.topology, isWanEmulated || record.site.kind === "hosts", { scenario, topology }) ??
+    problemOfDelays(record.topology, topology) ??
     (await problemOfProcessFaults(record, scenario)) ??
     problemOfSharedProcesses({ record, primaryRegion }, scenario) ??
     problemOfPauses(record, scenario) ??
@@ -98,6 +106,18 @@ function problemOfLinks(
       }),
     );
   return problem === undefined ? null : `${problem}; omit --cluster, or start the cluster with that link`;
+}
+
+/** Likewise for a region's delay. A scenario that sets none measures the cluster with its own. */
+function problemOfDelays(cluster: Topology, { regions }: Topology): string | null {
+  const other = regions.find(
+    (it) => it.replicationDelayMs && it.replicationDelayMs !== replicationDelayMsOf(cluster, it.region),
+  );
+  if (other === undefined) {
+    return null;
+  }
+  const { region, replicationDelayMs } = other;
+  return `it delays ${region} by ${replicationDelayMs} ms, and this cluster by ${replicationDelayMsOf(cluster, region)} ms; omit --cluster, or start the cluster with --lag ${region}=${replicationDelayMs}ms`;
 }
 
 function regionListOf({ primaryRegion, regions }: Topology): string {

@@ -2,7 +2,7 @@
 // the replicas behind a miss for its check, and their lag over time for the chart.
 
 import { formatList, formatMs } from "@kvorum/base";
-import { type FaultRow, faultText, type Measured, type Series } from "@kvorum/report";
+import { type FaultRow, faultText, type Measured, type Report, type Series } from "@kvorum/report";
 import { replicationDelayMsOf } from "@kvorum/wan";
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { timeAboveRowOf } from "../expectation/time-above-queries.ts";
@@ -18,6 +18,7 @@ interface Run {
   readonly record: RunRecord;
   readonly plan: RunPlan;
   readonly report: Measured;
+  readonly conditions: Report["conditions"];
 }
 
 /** The step at which each metric of lag ends. */
@@ -96,9 +97,12 @@ export function describeLateReplicas(expectation: Expectation, limit: number, ru
       : 0;
   const isCertain = named.every(({ late }) => late.some(({ lowMs }) => lowMs >= limitMs));
   return [
-    `lag ${isCertain ? "reached" : "may have reached"} ${formatMs(limitMs)} at ${namesOf(named)}`,
+    `lag ${isCertain ? "exceeded" : "may have exceeded"} ${formatMs(limitMs)} at ${namesOf(named)}`,
     delayMs >= limitMs ? `, because of the deliberate delay of ${formatMs(delayMs)}` : "",
     faults.length > 0 && delayMs < limitMs ? ` during ${formatList(faults)}` : "",
+    faults.length === 0 && delayMs < limitMs && run.conditions
+      ? ` (since before the run, ${run.conditions.before.join("; ")})`
+      : "",
     timely.length > 0 ? `, but not at ${namesOf(timely)}. To bound what clients see, use timeToVisibleMs` : "",
   ].join("");
 }
