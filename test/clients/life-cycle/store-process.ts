@@ -1,6 +1,8 @@
 // Controls a store-program.mjs or an actor-program.mjs. It starts on demand and serves many life cycles, because its start costs more than one of them.
+
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
@@ -63,6 +65,15 @@ export class StoreProcess {
     child.kill("SIGSTOP");
     await vi.waitUntil(() => findProcessInfo(child.pid ?? 0)?.state === "stopped", { timeout: 30_000 });
     return { [Symbol.dispose]: () => void child.kill("SIGCONT") };
+  }
+
+  /** Kills its children first, as the end of a container or a machine does. Needs Linux. */
+  async crash(): Promise<void> {
+    const pid = this.#running?.child.pid;
+    for (const child of readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").match(/\d+/g) ?? []) {
+      process.kill(Number(child), "SIGKILL");
+    }
+    await this.end("kill");
   }
 
   async end(how: ProcessEnd): Promise<void> {

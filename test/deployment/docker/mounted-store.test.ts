@@ -56,5 +56,5 @@ test("a store on a mount without locks: a container and its host never hold it t
   await store.write(host);
 
   await host.process.end("kill");
-  await store.openByRemedy(last);
+  await store.open(last);
 });

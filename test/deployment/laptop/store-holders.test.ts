@@ -69,18 +69,18 @@ test("a mount without locks: its cached file sizes hide no write of the previous
 });
 
 test("a mount without locks: a store opens after a restart of Docker Desktop's VM", async ({ store }) => {
-  await (await hold(store, store.addSide("mount", DOCKER_DESKTOP))).process.end("kill");
+  await (await hold(store, store.addSide("mount", DOCKER_DESKTOP))).process.crash();
   await store.open(store.addSide("mount", { ...DOCKER_DESKTOP, boot: "second" }));
 });
 
 test("a mount without locks: another machine with the same device number is refused", async ({ store }) => {
   const release = "6.1.0-amd64";
-  await (await hold(store, store.addSide("mount", { boot: "first", release }))).process.end("kill");
+  await (await hold(store, store.addSide("mount", { boot: "first", release }))).process.crash();
   await store.openByRemedy(store.addSide("mount", { boot: "second", release }));
 });
 
 test("a mount without locks: a store on a local disk opens after a reboot", async ({ store }) => {
-  await (await hold(store, store.addSide("host", { boot: "first", release: "6.1.0-amd64" }))).process.end("kill");
+  await (await hold(store, store.addSide("host", { boot: "first", release: "6.1.0-amd64" }))).process.crash();
   await store.open(store.addSide("host"));
 });
 
@@ -95,10 +95,10 @@ test("a mount without locks: a torn record and a stray file are replaced, but no
   store,
 }) => {
   const side = await hold(store, store.addSide("host"));
-  await side.process.end("kill");
+  await side.process.crash();
   store.run("cd data/kvorum-holder; truncate -s 9 *; touch .DS_Store");
   await store.open(side);
-  await side.process.end("kill");
+  await side.process.crash();
   store.run(`sed -i 's/"formatVersion":1/"formatVersion":2/' data/kvorum-holder/*`);
   await store.openByRemedy(side);
 });
@@ -113,5 +113,14 @@ test.for(SIDE_PAIRS)(
     store.run("cp -a data copy");
     await store.open(opener, "copy");
     await store.openByRemedy(opener);
+  },
+);
+
+test.for(SIDE_PAIRS)(
+  "a mount without locks: after a process was killed on the %s, the %s opens the store",
+  async ([first, second], { store }) => {
+    const sides = { host: store.addSide("host"), mount: store.addSide("mount", DOCKER_DESKTOP) };
+    await (await hold(store, sides[first])).process.end("kill");
+    await store.open(sides[second]);
   },
 );

@@ -19,7 +19,7 @@ class Sequence {
   readonly #host: Side;
   readonly #mount: Side;
   #holder: Side | undefined;
-  /** The last holder, if it was killed. */
+  /** The last holder, if it was killed with its container or machine. */
   #killed: Side | undefined;
 
   constructor(seed: number, store: MountedStore) {
@@ -41,6 +41,7 @@ class Sequence {
             pause: () => this.#openBesidePaused(holder),
             [`copy for ${side.name}`]: () => this.#copy({ holder, side }),
             kill: () => this.#kill(holder),
+            crash: () => this.#crash(holder),
             close: () => this.#close(holder),
           }
         : { [`open on ${side.name}`]: () => this.#open(side), "open on both": () => this.#openOnBoth() };
@@ -54,7 +55,7 @@ class Sequence {
   }
 
   async #open(side: Side): Promise<void> {
-    // From another kernel, a killed process looks like a paused one.
+    // From another kernel, a killed container looks like a paused one.
     const isUnknown = this.#hasVm && this.#killed === this.#opposite(side);
     await (isUnknown ? this.#store.openByRemedy(side) : this.#store.open(side));
     this.#holder = side;
@@ -103,6 +104,11 @@ class Sequence {
 
   async #kill(holder: Side): Promise<void> {
     await holder.process.end("kill");
+    [this.#holder, this.#killed] = [undefined, undefined];
+  }
+
+  async #crash(holder: Side): Promise<void> {
+    await holder.process.crash();
     [this.#holder, this.#killed] = [undefined, holder];
   }
 

@@ -154,3 +154,6 @@ export const MEMORY_MARGIN_BYTES: number = 8 * 1024;
 export const MEMORY_BALLAST_BYTES = 512;
 /** The size charged on a memory disk for a state row, or for a log append without its entries. */
 export const MEMORY_RECORD_BYTES = 64;
+
+/** Each watcher of a holder record is a process, so a thread with a store for each of many tenants has them only for the first. */
+export const EXIT_WATCHERS_MAX = 16;

@@ -57,7 +57,10 @@ export interface LmdbStores extends Stores {
  * @throws KvorumError disk_full, disk_failed — an operating system error
  */
 export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbStores> {
-  const directory = await openDataDirectory(options.directory, options.identity, options.lock);
+  const directory = await openDataDirectory(options.directory, options.identity, {
+    ...options.lock,
+    marksAtExit: options.isAlone === true,
+  });
   const opened = new AsyncDisposableStack();
   try {
     let chosenFlush = options.sharesProcess ? flushOnThread : createQuickFlush({ hasPeers: options.isAlone !== true });

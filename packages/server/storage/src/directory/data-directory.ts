@@ -51,6 +51,8 @@ export interface LockOptions {
   readonly waitMs?: number | undefined;
   /** A missing directory is not created. */
   readonly mustExist?: boolean;
+  /** The process may end by a signal without closing the directory, as an application does. A node handles its signals. */
+  readonly marksAtExit?: boolean;
   /** Called before any data is read or written. If it throws, the lock is released. */
   readonly onLocked?: (isLockHeld: () => boolean) => void;
 }
@@ -65,7 +67,7 @@ export interface LockOptions {
 export async function openDataDirectory(
   directory: string,
   identity: DataIdentity,
-  { waitMs, mustExist = false, onLocked }: LockOptions = {},
+  { waitMs, mustExist = false, marksAtExit = false, onLocked }: LockOptions = {},
 ): Promise<DataDirectory> {
   try {
     if (!mustExist) {
@@ -81,6 +83,9 @@ export async function openDataDirectory(
       new Ballast(directory).release(BALLAST_STEP_BYTES);
     }
     const lock = await acquireDirectoryLock(directory, waitMs);
+    if (marksAtExit) {
+      lock.markAtExit();
+    }
     try {
       onLocked?.(lock.isHeld);
       return await prepareDirectory(directory, identity, lock);

@@ -21,6 +21,8 @@ export interface DirectoryLock {
    * holder, so nothing is recorded any more. Also false once the holder record was deleted, which admits another holder.
    */
   isHeld(): boolean;
+  /** Lets an opener that file locks do not reach learn of the end of this process. */
+  markAtExit(): void;
   /** Records a clean shutdown. Precondition: the state is flushed and will not change. */
   markClean(): void;
   /** Restores the original record, so that an unclean shutdown is still detected. */
@@ -47,6 +49,7 @@ export async function acquireDirectoryLock(directory: string, waitMs = LOCK_WAIT
       }
     } finally {
       lock.release();
+      holder.stopWatcher();
     }
   };
   const record = (mark: LockMark | undefined): void => {
@@ -74,6 +77,7 @@ export async function acquireDirectoryLock(directory: string, waitMs = LOCK_WAIT
   return {
     abandonedBy,
     isHeld: () => lock.isHeld() && holder.isInPlace(),
+    markAtExit: () => holder.markAtExit(),
     markClean: () => record(undefined),
     restoreRecord: () => record(abandonedBy),
     distrust: () => record({ pid: NO_PROCESS, startTicks: null, bootId: null }),

@@ -19,10 +19,11 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { codeOf, KvorumError } from "@kvorum/base";
+import { codeOf, KvorumError, mustExist } from "@kvorum/base";
 import { hasCertainlyExited, isThisBoot, type NamespacedProcess, readPidNamespace } from "@kvorum/runtime/platform";
 import { findFileId } from "../disk/file-id.ts";
 import { type FileOrigin, isCertainlyCopy, postdateFile, readFileOrigin } from "../disk/file-origin.ts";
+import { ENDED_MARK, watchExit } from "./exit-watcher.ts";
 import { doesLockDecide, type LockScope } from "./lock-scope.ts";
 
 const RECORD_DIRECTORY = "kvorum-holder";
@@ -39,7 +40,7 @@ interface Holder extends NamespacedProcess, LockScope, FileOrigin {
 interface FoundRecord {
   readonly path: string;
   /** `stray`: a file such as .DS_Store. `torn`: by a power failure, since a record is complete before it appears. */
-  readonly holder: Holder | "stray" | "torn" | "other format";
+  readonly holder: Holder | "ended" | "stray" | "torn" | "other format";
 }
 
 /** One attempt of this thread to be the recorded holder of a directory. */
@@ -47,6 +48,7 @@ export class HolderRecord {
   readonly #directory: string;
   readonly #scope: LockScope;
   #path: string | undefined;
+  #stopWatcher: (() => void) | undefined;
 
   constructor(directory: string, scope: LockScope) {
     this.#directory = directory;
@@ -66,6 +68,17 @@ export class HolderRecord {
     }
     const found = listRecords(this.#directory);
     return this.#mayReplace(found) && this.#tryReplace(found);
+  }
+
+  /** Precondition: the record is in place. */
+  markAtExit(): void {
+    this.#stopWatcher = watchExit(mustExist(this.#path, "the record"));
+  }
+
+  /** Idempotent. Call it once this thread has closed the files. */
+  stopWatcher(): void {
+    this.#stopWatcher?.();
+    this.#stopWatcher = undefined;
   }
 
   isInPlace(): boolean {
@@ -150,7 +163,7 @@ function isStaleIfUnlocked(record: FoundRecord, own: LockScope): boolean {
   const { path, holder } = record;
   if (typeof holder === "string") {
     // The cache of a shared file system may show a part of a file.
-    return holder === "stray" || (holder === "torn" && own.isLocal);
+    return holder === "ended" || holder === "stray" || (holder === "torn" && own.isLocal);
   }
   return (
     doesLockDecide({ holder, own }) || isCertainlyCopy({ path, isLocal: own.isLocal }, holder) || hasExited(record)
@@ -158,7 +171,7 @@ function isStaleIfUnlocked(record: FoundRecord, own: LockScope): boolean {
 }
 
 function hasExited({ holder }: FoundRecord): boolean {
-  return typeof holder === "object" && isThisBoot(holder.bootId) && hasCertainlyExited(holder);
+  return holder === "ended" || (typeof holder === "object" && isThisBoot(holder.bootId) && hasCertainlyExited(holder));
 }
 
 function writeRecord(path: string, scope: LockScope): void {
@@ -194,6 +207,9 @@ function listRecords(dataDirectory: string): readonly FoundRecord[] {
 }
 
 function parseHolder(text: string): FoundRecord["holder"] {
+  if (text.endsWith(ENDED_MARK)) {
+    return "ended";
+  }
   try {
     const holder: Holder = JSON.parse(text);
     return holder.formatVersion === FORMAT_VERSION ? holder : "other format";
