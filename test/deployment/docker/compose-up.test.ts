@@ -227,7 +227,13 @@ test("compose: every command of a workspace member means the cluster that the ro
     exitCode: 2,
     output: expect.stringContaining("kvorum-console, solo"),
   });
+  const paused = await project.run(`docker pause ${project.name}-solo-1; kvorum compose up`);
+  await project.mustRun(/docker unpause .*/.exec(paused.output)?.[0] ?? "false");
   expect(await inMember("kvorum compose down")).toContain(`removed 2 containers of ${project.directory}`);
+  const namesake = await project.run(
+    `mkdir -p ../other/${project.name}/.git; cd ../other/*; kvorum compose down --volumes`,
+  );
+  expect(namesake).toEqual({ exitCode: 2, output: expect.stringContaining(`another directory, ${project.directory}`) });
   // No list of regions gives this datacenter's name, so only the record identifies its volume.
   await project.mustRun("rm -r infra compose.yaml; kvorum compose down --volumes");
   expect(await project.list("volume ls")).toEqual([]);

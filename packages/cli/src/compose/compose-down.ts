@@ -1,9 +1,13 @@
 // kvorum compose down: removes this directory's containers of kvorum, and on request their data.
-import { counted } from "@kvorum/base";
+import { counted, KvorumError } from "@kvorum/base";
 import {
+  type DirectoryClusters,
+  findOtherDataOwner,
+  forgetDataOwner,
   isSamePath,
   readComposeDirectory,
   readDirectoryClusters,
+  recordDataOwner,
   removeContainers,
   removeVolumes,
   requireEngine,
@@ -20,9 +24,19 @@ export async function composeDown(
   requireEngine(context.directory);
   const directory = readDirectoryClusters(readComposeDirectory(context.directory));
   const { containers, clusters } = directory;
+  const withData = clusters.filter(({ volumes }) => volumes.length > 0);
+  if (deletesData) {
+    await requireOwnData(directory);
+  }
   await removeContainers(directory);
   const deleted = deletesData ? await removeVolumes(directory) : [];
-  const withData = clusters.filter(({ volumes }) => volumes.length > 0);
+  for (const { project, containers: stopped } of withData) {
+    if (deletesData) {
+      await forgetDataOwner(project);
+    } else if (stopped.length > 0) {
+      await recordDataOwner({ project, path: directory.path });
+    }
+  }
   const origin = isSamePath(directory.path, context.directory) ? "" : ` of ${directory.path}`;
   // Next to a line about data, another cluster would seem to be its owner.
   const none = noContainersText(withData.length === 0 ? directory : { ...directory, foreign: [] });
@@ -46,4 +60,21 @@ export async function composeDown(
     },
     text: `${lines.join("\n")}\n`,
   };
+}
+
+/** @throws KvorumError invalid_config — a cluster without containers here was stopped in another directory */
+async function requireOwnData({ path, clusters }: DirectoryClusters): Promise<void> {
+  for (const { project } of clusters.filter(({ containers }) => containers.length === 0)) {
+    const owner = await findOtherDataOwner({ project, path });
+    if (owner !== null) {
+      throw new KvorumError(
+        "invalid_config",
+        `cannot delete the data of the Compose project ${project}: it belongs to another directory, ${owner}`,
+        {
+          remedy:
+            "to delete it, run this command there; to give this directory its own project, set COMPOSE_PROJECT_NAME in .env",
+        },
+      );
+    }
+  }
 }

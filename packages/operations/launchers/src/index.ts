@@ -29,6 +29,7 @@ export {
   startContainers,
   startFileOf,
 } from "./compose/compose-up.ts";
+export { findOtherDataOwner, forgetDataOwner, recordDataOwner } from "./compose/data-owner.ts";
 export {
   type DirectoryCluster,
   type DirectoryClusters,

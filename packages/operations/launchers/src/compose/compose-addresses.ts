@@ -112,9 +112,12 @@ function takenPortAdvice(holder: Container, others: readonly Container[]): strin
   const isOfCluster = isDatacenter && project !== "";
   const names = (isOfCluster ? cluster : [holder]).map(({ name }) => name).join(" ");
   const startNew = `docker stop ${names}, or ${movePortsAdvice(others)}\nthen: ${COMPOSE_UP}`;
-  return isOfCluster && !existsSync(directory)
-    ? `if that is this directory's former name, keep the cluster and its data: set COMPOSE_PROJECT_NAME=${project} in .env\nelse: ${startNew}`
-    : startNew;
+  return isOfCluster && !existsSync(directory) ? `${renamedAdvice(project)}\nelse: ${startNew}` : startNew;
+}
+
+/** For a cluster whose directory is gone. */
+export function renamedAdvice(project: string): string {
+  return `if that is this directory's former name, keep the cluster and its data: set COMPOSE_PROJECT_NAME=${project} in .env`;
 }
 
 function movePortsAdvice(containers: readonly Container[]): string {

@@ -1,13 +1,14 @@
 // Starts the services of a printed file through Compose, and no others.
 
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { createServer } from "node:net";
 import { dirname, join } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { datacentersOf, type Topology } from "@kvorum/wan";
 import { ENGINE_LOOKUP_TIMEOUT_MS } from "../limits.ts";
 import { isSamePath } from "./canonical-path.ts";
-import { PORT_OFFSETS } from "./compose-addresses.ts";
+import { PORT_OFFSETS, renamedAdvice } from "./compose-addresses.ts";
 import { type ComposeDirectory, mustResolve, REPOSITORY_FILE } from "./compose-directory.ts";
 import { COMPOSE_FILE_NAME, CONSOLE_SERVICE, CONSOLE_URL_FILE, digestOf, hostPortsOf } from "./compose-file.ts";
 import { findDefaultModel, topologyOf, unlessRefused } from "./compose-model.ts";
@@ -83,7 +84,10 @@ export async function requireFreePorts(
   portOffset: number,
   retry: (portOffset: number) => string,
 ): Promise<void> {
-  const own = directory.containers.filter((it) => it.project === project).flatMap(({ ports }) => ports);
+  // After an interrupted start, the engine may still be starting a container, and holds its ports before it lists them.
+  const own = directory.containers
+    .filter((it) => it.project === project)
+    .flatMap((it) => (it.state === "created" ? it.configuredPorts : it.ports));
   const findBusy = async (offset: number): Promise<number | undefined> => {
     const ports = hostPortsOf(topology, offset).filter((port) => !own.some(({ published }) => published === port));
     const areBusy = await Promise.all(ports.map(isBusy));
@@ -97,11 +101,12 @@ export async function requireFreePorts(
   const origin = holder?.directory ? `, and was started in ${holder.directory}` : "";
   const busy = await Promise.all(PORT_OFFSETS.map(findBusy));
   const free = PORT_OFFSETS.find((_, i) => busy[i] === undefined);
+  const ifRenamed = holder?.isKvorum && !existsSync(holder.directory) ? `${renamedAdvice(holder.project)}\nelse: ` : "";
   throw new KvorumError(
     "port_busy",
     `cannot publish port ${port}: ${holder === undefined ? "another program" : `container ${holder.name}`} uses it${origin}`,
     {
-      remedy: `stop that, or ${free === undefined ? "choose another --port-offset" : `move the ports: ${retry(free)}`}`,
+      remedy: `${ifRenamed}stop that, or ${free === undefined ? "choose another --port-offset" : `move the ports: ${retry(free)}`}`,
     },
   );
 }
