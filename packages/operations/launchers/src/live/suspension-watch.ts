@@ -38,7 +38,7 @@ export class SuspensionWatch implements SuspensionDetector {
       return `this machine was suspended for ${formatMs(skippedMs)}, or its clock was set forward`;
     }
     return stoppedMs >= SUSPENSION.lengthMsMin
-      ? `this command was suspended for ${formatMs(stoppedMs)}, as when the machine sleeps`
+      ? `this command was suspended for ${formatMs(stoppedMs)}, as by sleep or Ctrl-Z`
       : null;
   }
 
