@@ -142,8 +142,9 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/core/replica/src/staleness/age-proofs.ts",
-        find: "const ageMs = now - this.asOfMsAt(appliedIndex);",
-        replace: "const ageMs = appliedIndex < role.commitIndex ? now - this.asOfMsAt(appliedIndex) : 0;",
+        find: "const ageMs = now - this.asOfMsAt(this.#options.applier.appliedIndex);",
+        replace:
+          "const { appliedIndex } = this.#options.applier; const ageMs = appliedIndex < this.#options.roles().role.commitIndex ? now - this.asOfMsAt(appliedIndex) : 0;",
       },
     ],
     killedBy: { checker: "reported-age" },

@@ -53,7 +53,6 @@ test("age: a read that misses a write on its way reports at least the time since
 
 test.each([6_000, 3_600_000])("age: it keeps growing at a replica that is cut off for %i ms", async (cutMs) => {
   await using cluster = await createCluster("deploy");
-  await cluster.advance(1_000);
   cluster.partition("asia-southeast1");
   await cluster.client("us-east4").set(["price"], 12);
   await cluster.advance(cutMs);

@@ -107,6 +107,8 @@ test("a partitioned region: eventual reads continue and go stale, strong reads f
   await cluster.untilLeader();
   await cluster.outcomeOf("us-east4-a", setOperation("k", "old"));
   await cluster.untilCaughtUp();
+  // For the new cluster's first proofs of age.
+  await cluster.clock.advance(1_000);
   cluster.cutOff("asia-southeast1");
   await cluster.outcomeOf("us-east4-a", setOperation("k", "new"));
   const startedAtMs = cluster.clock.now();

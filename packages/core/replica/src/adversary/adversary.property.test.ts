@@ -160,7 +160,7 @@ function applierOn(state: MapState): Applier {
 
 function logOf(entries: readonly Entry[]): CommittedLog {
   return {
-    applicableIndex: createLogIndex(entries.length),
+    dueIndex: createLogIndex(entries.length),
     entries: (from: number, to: number) => entries.slice(from - 1, to),
   } as unknown as CommittedLog;
 }

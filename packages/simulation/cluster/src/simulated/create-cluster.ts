@@ -62,6 +62,8 @@ export async function createCluster(
     createDisk: storage === "memory" ? undefined : (disk) => createSimLmdbDisk(storage.directory, disk),
   });
   try {
+    // A test may cut a region off at once, which could then never prove an age.
+    await cluster.until(() => cluster.statuses.every(({ freshnessAgeMs }) => freshnessAgeMs !== null));
     await cluster.setAdversary(options.adversaryBoundMs ?? null);
   } catch (error) {
     await cluster.close();

@@ -25,10 +25,10 @@ test("headlineOf: without a leader, writes are unavailable", () => {
 });
 
 test("behindOf: a deliberate delay is named, unless the region is further behind", () => {
-  const describe = (ageMs: number) =>
+  const labelAt = (ageMs: number) =>
     behindOf({ ...SCENE, regions: SCENE.regions.map((one) => ({ ...one, ageMs, delayMs: 8_000 })) }, "asia-southeast1");
-  expect(describe(8_300)).toEqual({ description: expect.stringMatching(/^8.* s late on purpose$/), isMuch: false });
-  expect(describe(12_000)).toEqual({ description: expect.stringMatching(/^age ≤12/), isMuch: true });
+  expect(labelAt(8_300)).toEqual({ description: expect.stringMatching(/^8.* s late on purpose$/), isMuch: false });
+  expect(labelAt(12_000)).toEqual({ description: expect.stringMatching(/^age ≤12/), isMuch: true });
 });
 
 test("behindOf: the lag of an unreachable region is unknown", () => {
