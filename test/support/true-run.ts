@@ -83,13 +83,13 @@ export class Truth {
   /** By epoch, once the run is over. */
   readonly #histories: Record<number, readonly Entry[]> = {};
 
-  /** Of each entry committed before `untilMs`, at each learner of the region. */
-  lagsMs(region: string, untilMs: number): number[] {
+  /** Of each entry committed before `untilMs`, at each learner of the region, or at each of its replicas. */
+  lagsMs(region: string, untilMs: number, { includesVoters = false } = {}): number[] {
     const entries = [...this.#entries.values()].filter(({ commitAtMs }) => this.#isWithin(commitAtMs, untilMs));
     return this.#statesIn(region).flatMap((states) =>
       entries.flatMap((entry) => {
         const first = states.find((state) => has(state, state.applied, entry));
-        return first?.isLearner ? Math.max(0, first.atMs - entry.commitAtMs) : [];
+        return first && (first.isLearner || includesVoters) ? Math.max(0, first.atMs - entry.commitAtMs) : [];
       }),
     );
   }

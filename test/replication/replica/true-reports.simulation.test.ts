@@ -120,7 +120,7 @@ test.for(FAILOVERS)(
     };
     const topology = twoRegions({ bytesPerSecond: 1e7, rttMs });
     const { report, truth } = await runWithTruth(scenario, { topology, seed: rttMs + ratePerSecond });
-    const truePeakMs = Math.max(...truth.lagsMs("near", 10_000));
+    const truePeakMs = Math.max(...truth.lagsMs("near", 10_000, { includesVoters: true }));
     const recovery = report.recoveries?.find(({ region }) => region === "near");
     expect(truePeakMs).toBeLessThan(300 + 3 * rttMs);
     // At a low rate, no write may fall into the demotion. The region is then never above its normal lag.
