@@ -84,12 +84,10 @@ test("hosts: a partitioned region serves local data, flags it as possibly stale,
   await untilEqual();
   network.cutOff([SINGAPORE, `${SINGAPORE}-a`, `${SINGAPORE}-b`]);
   await clientIn(FRANKFURT).set(["user"], "Grace");
-  await expect
-    .poll(readThere, { timeout: TIMEOUT_MS })
-    .toMatchObject({
-      value: "Ada",
-      provenance: { region: SINGAPORE, ageMs: expect.toSatisfy((ageMs) => ageMs > 2_000) },
-    });
+  await expect.poll(readThere, { timeout: TIMEOUT_MS }).toMatchObject({
+    value: "Ada",
+    provenance: { region: SINGAPORE, ageMs: expect.toSatisfy((ageMs) => ageMs > 2_000) },
+  });
   network.cutOff([]);
   await expect
     .poll(readThere, { timeout: TIMEOUT_MS })
