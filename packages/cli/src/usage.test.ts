@@ -94,7 +94,7 @@ test.each([
   ["fault partion", "kvorum: unknown command 'partion'; did you mean partition? (see kvorum fault --help)"],
   ["help scenari", "kvorum: unknown command 'scenari'; did you mean scenario? (see kvorum --help)"],
   ["help nothing-like-it", "kvorum: unknown command 'nothing-like-it' (see kvorum --help)"],
-  ["run --sed 3 bank", "kvorum: unknown option '--sed'; did you mean --seed? (see kvorum run --help)"],
+  ["run --seeed 3 bank", "kvorum: unknown option '--seeed'; did you mean --seed? (see kvorum run --help)"],
   [
     "run bank --on simm",
     "kvorum: option '--on <clock>' argument 'simm' is invalid: allowed choices are live, sim (see kvorum run --help)",

@@ -99,7 +99,11 @@ test("report: a region that the load never lets catch up has no time to catch up
     expectations: [{ metric: "catchUpMs", region: "far", below: 3_600_000 }],
   });
   expect(report.regions.find(({ region }) => region === "far")?.catchUpMs).toBeNull();
-  expect(report.checks[0]).toMatchObject({ ok: false, detail: "the region was still behind when the load ended" });
+  expect(report.checks[0]).toMatchObject({
+    ok: false,
+    detail:
+      "the region was still behind when the load ended; lag exceeded 100 ms at far-a and far-b during the partition of far",
+  });
 });
 
 const FAILOVERS = [20, 90, 220, 330].flatMap((rttMs) =>
