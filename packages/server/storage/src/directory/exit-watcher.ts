@@ -8,7 +8,8 @@ import { EXIT_WATCHERS_MAX } from "../limits.ts";
 
 /** Appended to the record. */
 export const ENDED_MARK = " ended";
-const SCRIPT = `read -r line; [ -f "$RECORD" ] && printf '${ENDED_MARK}' >> "$RECORD"`;
+/** A line ends it without the mark: after a close, the path may lead to another directory's files. */
+const SCRIPT = `read -r line && exit; [ -f "$RECORD" ] && printf '${ENDED_MARK}' >> "$RECORD"`;
 
 let watcherCount = 0;
 
@@ -31,11 +32,12 @@ export function watchExit(recordPath: string): (() => void) | undefined {
       stdio: ["pipe", "ignore", "ignore"],
     });
     shell.on("error", () => {}).unref(); // An image may lack the shell.
+    shell.stdin.on("error", () => {}); // The shell may have been killed.
     (shell.stdin as Partial<Socket>).unref?.();
     watcherCount += 1;
     return () => {
       watcherCount -= 1;
-      shell.stdin.destroy();
+      shell.stdin.end("\n");
     };
   } catch {
     return undefined; // Node's permission model forbids child processes.
