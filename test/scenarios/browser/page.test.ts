@@ -144,7 +144,7 @@ test("page: the largest fault menu takes at most half a phone's height, and expl
 test("page: on a running cluster a lesson warns when it is opened, before it injects a fault", async () => {
   await using shown = await server.open(browser, DESKTOP);
   const { page } = shown;
-  const world = { mode: "live", topology: TOPOLOGY, seed: null } as const;
+  const world = { mode: "live", topology: TOPOLOGY, roundTripsMs: {}, seed: null } as const;
   await tell(page, { kind: "world", world }, { kind: "scene", scene: SCENE });
   await page.getByText("most then inject their own").waitFor();
   const warning = page.getByText("writes may be lost permanently");

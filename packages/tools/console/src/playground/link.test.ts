@@ -27,7 +27,7 @@ test("link: opening it restores the same moment", async () => {
 
 test("link: names a preset, and embeds any other topology", async () => {
   const time = { atMs: 5, endMs: 9, speed: 1, isVirtual: true, traceHash: null };
-  const world = { mode: "sim", topology: DEPLOY, seed: 3 } as const;
+  const world = { mode: "sim", topology: DEPLOY, roundTripsMs: {}, seed: 3 } as const;
   expect(momentOf({ ...world, preset: "deploy" }, time, [])).toEqual({
     topology: "deploy",
     seed: 3,

@@ -4,6 +4,7 @@ import { assert, KvorumError } from "@kvorum/base";
 import { loadScenario } from "@kvorum/scenario";
 import { createTopology, topologyFrom } from "@kvorum/wan";
 import type { Command, Moment } from "../protocol/channel.ts";
+import { roundTripsMsOf } from "../protocol/round-trips.ts";
 import type { TimeState, Update } from "../protocol/update.ts";
 import type { UserAction } from "../protocol/user-action.ts";
 import { FRAME_MS_MAX, IN_TRANSIT_MS, JUMP_MS_MAX, RECORDING_MS_MAX, SPEED_MAX, SPEED_MIN } from "./limits.ts";
@@ -154,9 +155,11 @@ export class Playback {
     const inOrder = acts.map((done) => ({ ...done, atMs: momentAt(done.atMs) })).toSorted((a, b) => a.atMs - b.atMs);
     const endMs = Math.max(atMs, inOrder.at(-1)?.atMs ?? 0);
     const preset = typeof topology === "string" ? { preset: topology } : {};
+    const resolved = topologyFrom(topology);
     const world = {
       mode: "sim",
-      topology: topologyFrom(topology),
+      topology: resolved,
+      roundTripsMs: roundTripsMsOf(resolved),
       ...preset,
       ...(settings === undefined ? {} : { settings }),
       seed,

@@ -3,6 +3,7 @@
 import type { SpaceTime } from "@kvorum/drawing";
 import type { FlowKind } from "@kvorum/measurements";
 import type { Topology } from "@kvorum/wan";
+import type { RoundTripsMs } from "./round-trips.ts";
 import type { Scene } from "./scene.ts";
 import type { TimedAction } from "./user-action.ts";
 
@@ -17,6 +18,7 @@ export interface ClusterSettings {
 export interface ClusterInstance {
   readonly mode: "live" | "sim";
   readonly topology: Topology;
+  readonly roundTripsMs: RoundTripsMs;
   /** The preset name used in links; if absent, a link embeds the topology. */
   readonly preset?: string;
   /** Absent: the defaults. */

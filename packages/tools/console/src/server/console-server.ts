@@ -10,6 +10,7 @@ import { bodyLimit } from "hono/body-limit";
 import { z } from "zod";
 import { ClusterController } from "../controller/cluster-controller.ts";
 import { DataBrowser } from "../data/data-browser.ts";
+import { roundTripsMsOf } from "../protocol/round-trips.ts";
 import type { Update } from "../protocol/update.ts";
 import type { UserAction } from "../protocol/user-action.ts";
 import { userActionSchema } from "../protocol/user-action-schema.ts";
@@ -76,7 +77,11 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   const app = createGuardedApp();
   app.use("/api/*", bearerAuth({ token }));
   app.get("/api/news", (context) => {
-    const world: Update = { kind: "world", world: { mode: cluster.mode, topology: cluster.topology, seed: null } };
+    const { mode, topology } = cluster;
+    const world: Update = {
+      kind: "world",
+      world: { mode, topology, roundTripsMs: roundTripsMsOf(topology), seed: null },
+    };
     context.header("content-type", "text/event-stream");
     return context.body(subscribers.admit([world, timeOf(controller), ...history.updates]));
   });

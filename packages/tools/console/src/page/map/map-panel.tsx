@@ -3,6 +3,7 @@ import { Land, regionClass } from "@kvorum/drawing";
 import type { Topology } from "@kvorum/wan";
 import type { ComponentChildren } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import type { RoundTripsMs } from "../../protocol/round-trips.ts";
 import type { Role, Scene } from "../../protocol/scene.ts";
 import type { OpenMenu } from "../faults/open-menu.ts";
 import type { Model } from "../model.ts";
@@ -32,6 +33,7 @@ interface MapLegendProps {
 interface MapPanelProps {
   readonly model: Model;
   readonly topology: Topology;
+  readonly roundTripsMs: RoundTripsMs;
   readonly scene: Scene;
   readonly openMenu: OpenMenu;
   /** Rendered directly below the map. */
@@ -41,7 +43,7 @@ interface MapPanelProps {
 /** Used until the element is measured. */
 const SIZE_FIRST = { width: 720, height: 400 };
 
-export function MapPanel({ model, topology, scene, openMenu, children }: MapPanelProps) {
+export function MapPanel({ model, topology, roundTripsMs, scene, openMenu, children }: MapPanelProps) {
   const frame = useRef<HTMLDivElement>(null);
   const size = useSize(frame);
   const [hidden, setHidden] = useState(HIDDEN_AT_FIRST);
@@ -66,7 +68,14 @@ export function MapPanel({ model, topology, scene, openMenu, children }: MapPane
               ) : (
                 <FlowCanvas model={model} layout={layout} hidden={kinds} />
               )}
-              <MapPlaces layout={layout} topology={topology} scene={scene} seriesOf={seriesOf} openMenu={openMenu} />
+              <MapPlaces
+                layout={layout}
+                topology={topology}
+                roundTripsMs={roundTripsMs}
+                scene={scene}
+                seriesOf={seriesOf}
+                openMenu={openMenu}
+              />
             </>
           )}
         </div>

@@ -1,8 +1,8 @@
 // Everything on the map that can be clicked: datacenters, names of regions, and the labels of links. Each opens its menu.
 
 import { formatRoughMs } from "@kvorum/base";
-import { createLatencyMatrix, type Topology } from "@kvorum/wan";
-import { useMemo } from "preact/hooks";
+import type { Topology } from "@kvorum/wan";
+import type { RoundTripsMs } from "../../protocol/round-trips.ts";
 import type { Scene } from "../../protocol/scene.ts";
 import type { Target } from "../faults/fault-menu.ts";
 import type { OpenMenu } from "../faults/open-menu.ts";
@@ -16,17 +16,17 @@ import type { ClientRegion, PlacedDatacenter, PlacedRegion } from "./placed-regi
 interface MapPlacesProps {
   readonly layout: MapLayout;
   readonly topology: Topology;
+  readonly roundTripsMs: RoundTripsMs;
   readonly scene: Scene;
   readonly seriesOf: (region: string) => string;
   readonly openMenu: OpenMenu;
 }
 
-export function MapPlaces({ layout, topology, scene, seriesOf, openMenu }: MapPlacesProps) {
-  const matrix = useMemo(() => createLatencyMatrix(topology), [topology]);
+export function MapPlaces({ layout, topology, roundTripsMs, scene, seriesOf, openMenu }: MapPlacesProps) {
   return (
     <div class="map-places">
       {layout.links.map((link) => {
-        const rttMs = matrix.findRttMs(link.a.region, link.b.region) ?? null;
+        const rttMs = roundTripsMs[link.a.region]?.[link.b.region] ?? null;
         const key = `${link.a.region} ${link.b.region}`;
         return <LinkButton key={key} link={link} rttMs={rttMs} topology={topology} scene={scene} openMenu={openMenu} />;
       })}

@@ -76,6 +76,7 @@ export function ClusterView({ model, isHidden = false, firstTab }: ClusterViewPr
             <div class="map-frame" />
           ) : (
             <MapPanel
+              roundTripsMs={world.roundTripsMs}
               model={model}
               topology={world.topology}
               scene={scene}

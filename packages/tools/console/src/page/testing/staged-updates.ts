@@ -1,11 +1,15 @@
 // Updates of a healthy cluster of seven datacenters.
 import { mustFindPreset, type Topology } from "@kvorum/wan";
+import { roundTripsMsOf } from "../../protocol/round-trips.ts";
 import type { Role, Scene, SceneDatacenter } from "../../protocol/scene.ts";
 import type { Flow, Update } from "../../protocol/update.ts";
 
 export const TOPOLOGY: Topology = mustFindPreset("deploy");
 
-export const WORLD: Update = { kind: "world", world: { mode: "sim", topology: TOPOLOGY, seed: 1 } };
+export const WORLD: Update = {
+  kind: "world",
+  world: { mode: "sim", topology: TOPOLOGY, roundTripsMs: roundTripsMsOf(TOPOLOGY), seed: 1 },
+};
 
 const AGES_MS: Readonly<Record<string, number>> = { "us-east4": 0, "europe-west3": 47, "asia-southeast1": 118 };
 

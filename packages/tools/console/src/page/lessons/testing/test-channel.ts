@@ -4,6 +4,7 @@ import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset } from "@kvorum/wan";
 import { ClusterController } from "../../../controller/cluster-controller.ts";
 import type { Channel } from "../../../protocol/channel.ts";
+import { roundTripsMsOf } from "../../../protocol/round-trips.ts";
 import type { Update } from "../../../protocol/update.ts";
 
 export interface TestChannel extends Channel, AsyncDisposable {
@@ -28,7 +29,10 @@ export async function openTestChannel(preset: string): Promise<TestChannel> {
       tell([...updates, { kind: "time", time: { atMs, endMs: atMs, speed: 1, isVirtual: false, traceHash: null } }]);
     },
   });
-  const world: Update = { kind: "world", world: { mode: "sim", topology, seed: 1 } };
+  const world: Update = {
+    kind: "world",
+    world: { mode: "sim", topology, roundTripsMs: roundTripsMsOf(topology), seed: 1 },
+  };
   const stopController = new AbortController();
   const ran = controller.run(stopController.signal);
   return {
