@@ -127,10 +127,14 @@ test.for(FAILOVERS)(
     const truePeakMs = Math.max(...truth.lagsMs("near", 10_000, { includesVoters: true }));
     const recovery = report.recoveries?.find(({ region }) => region === "near");
     expect(truePeakMs).toBeLessThan(300 + 3 * rttMs);
-    // At a low rate, no write may fall into the demotion. The region is then never above its normal lag.
-    const normalMs = ratePerSecond === 1 ? rttMs + 50 : 0;
-    expect(Math.max(normalMs, recovery?.peakLagMs ?? Number.NaN)).toBeCloseTo(Math.max(normalMs, truePeakMs), 0);
-    expect(Math.abs((recovery?.catchUpMs ?? 0) - truePeakMs)).toBeLessThan(500 + 1e3 / ratePerSecond);
+    if (truePeakMs > rttMs + 50) {
+      expect(recovery?.peakLagMs).toBeCloseTo(truePeakMs, 0);
+      expect(Math.abs((recovery?.catchUpMs ?? Number.NaN) - truePeakMs)).toBeLessThan(rttMs + 50);
+    } else {
+      // The region never exceeds its normal lag, so its recovery ends with the failover and covers no later write.
+      expect(recovery?.catchUpMs).toBe(0);
+      expect(recovery?.peakLagMs).toBeLessThanOrEqual(truePeakMs);
+    }
   },
 );
 
