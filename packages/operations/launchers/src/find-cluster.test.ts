@@ -2,6 +2,7 @@ import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, mkdirSync, renameSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { loadTopology } from "@kvorum/cluster";
 import { hasProcessTable } from "@kvorum/runtime/platform";
 import { createTestDirectory } from "@kvorum/runtime/testing";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
@@ -69,8 +70,11 @@ test("mustFindCluster: none runs", async () => {
 });
 
 test("mustFindCluster: says how to restart a detached cluster whose datacenters have all ended", async () => {
-  const dead = await record("dead", 1);
-  const remedy = expect.stringContaining(`kvorum fault restart ${dead.topology.primaryRegion} --cluster `);
+  const topology = loadTopology(directory, "us-east-1,eu-west-1,ap-south-1");
+  await writeLocalCluster({ id: "dead", directory: join(clustersDirectoryOf(directory), "dead"), topology });
+  const remedy = expect.stringMatching(
+    /kvorum fault restart us-east-1 --cluster .*, then the same for eu-west-1, ap-south-1\n/,
+  );
   expect(() => mustFindCluster(directory, undefined)).toThrow(expect.objectContaining({ remedy }));
 });
 

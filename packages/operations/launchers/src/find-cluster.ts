@@ -36,7 +36,8 @@ export function mustFindCluster(startDirectory: string, named: string | undefine
     }
     return stats?.isFile() === true ? readHostCluster(path) : readClusterRecord(followDataLink(path));
   }
-  const [newest] = findRunningClusters(startDirectory);
+  const records = findClusters(startDirectory);
+  const newest = records.find(isClusterAlive);
   if (newest === undefined && hasComposeCluster(startDirectory)) {
     throw new KvorumError(
       "cluster_not_found",
@@ -50,10 +51,7 @@ export function mustFindCluster(startDirectory: string, named: string | undefine
     const start = hasComposeFile(startDirectory)
       ? `to start its Compose cluster: ${COMPOSE_UP}`
       : "to start one: kvorum up --detach";
-    const restarts = findStartedClusters(startDirectory).map(
-      ({ directory, topology }) =>
-        `to restart the one whose datacenters have all ended: kvorum fault restart ${topology.primaryRegion} --cluster ${shellWord(directory)}\n`,
-    );
+    const restarts = records.filter(isStarted).map(describeRestart);
     throw new KvorumError(
       "cluster_not_found",
       `no running cluster was started in ${startDirectory} or in a parent directory`,
@@ -70,7 +68,16 @@ export function findRunningClusters(startDirectory: string): readonly ClusterRec
 
 /** The running ones, and detached ones whose processes have all ended although no command has stopped them. */
 export function findStartedClusters(startDirectory: string): readonly ClusterRecord[] {
-  return findClusters(startDirectory).filter(
-    (record) => !isStopping(record) && (record.launcherPid === null || isClusterAlive(record)),
-  );
+  return findClusters(startDirectory).filter(isStarted);
+}
+
+function isStarted(record: ClusterRecord): boolean {
+  return !isStopping(record) && (record.launcherPid === null || isClusterAlive(record));
+}
+
+/** The primary region comes first, because the others catch up from it. */
+function describeRestart({ directory, topology: { primaryRegion, regions } }: ClusterRecord): string {
+  const others = regions.map(({ region }) => region).filter((region) => region !== primaryRegion);
+  const rest = others.length === 0 ? "" : `, then the same for ${others.join(", ")}`;
+  return `to restart the one whose datacenters have all ended: kvorum fault restart ${primaryRegion} --cluster ${shellWord(directory)}${rest}\n`;
 }
