@@ -31,11 +31,14 @@ test("run --set: changes the load, keeps every check, and the report's command r
   });
 });
 
-test("run --operation-log: the file may be in an --out directory that does not exist yet", async () => {
-  await using place = new Workplace();
-  await place.json(...RUN, "--set", "duration=6s", "--out", "ci/lag", "--operation-log", "ci/lag/operations.ndjson");
-  expect(readFileSync(join(place.directory, "ci/lag/operations.ndjson"), "utf8")).not.toBe("");
-});
+test.for(["ci/lag/operations.ndjson", "ci/lag/logs/operations.ndjson"])(
+  "run --operation-log: %s may be in an --out directory that does not exist yet",
+  async (log) => {
+    await using place = new Workplace();
+    await place.json(...RUN, "--set", "duration=6s", "--out", "ci/lag", "--operation-log", log);
+    expect(readFileSync(join(place.directory, log), "utf8")).not.toBe("");
+  },
+);
 
 test.for(["load.js", "load.ts"])("run: %s, a script for k6, is told from one that lacks a package", async (name) => {
   await using place = new Workplace();

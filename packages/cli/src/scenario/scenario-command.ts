@@ -1,7 +1,7 @@
 // Running a scenario file, as `kvorum demo` and `kvorum run` do it: on processes or on virtual time, then the report.
 
 import { mkdirSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { dirname, join, relative, resolve, sep } from "node:path";
 import { codeOf, KvorumError, shellWord } from "@kvorum/base";
 import { encodeHistoryEvent, type HistoryEvent } from "@kvorum/checker";
 import { loadTopology } from "@kvorum/cluster";
@@ -66,8 +66,8 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
     requireOutputDirectory(out);
     const logPath = options.operationLog === undefined ? null : resolve(context.directory, options.operationLog);
     // Otherwise the directory is created with the report, after the run.
-    if (logPath !== null && dirname(logPath) === out) {
-      mkdirSync(out, { recursive: true });
+    if (logPath?.startsWith(join(out, sep))) {
+      mkdirSync(dirname(logPath), { recursive: true });
     }
     const history = logPath === null ? null : openHistoryFile(logPath);
     const view = createRunView(context);
