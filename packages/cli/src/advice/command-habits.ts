@@ -47,6 +47,8 @@ export const RESOURCES =
   "kvorum status --json has each datacenter's pid, for top or ps; for containers, use docker stats. kvorum database list shows the size of the data";
 export const SCALE =
   "kvorum datacenter add adds one to a running cluster, and a file for --topology lists those of a new one";
+export const LATENCY = "kvorum links measures the round trips between regions, and kvorum bench the operations";
+export const SCRIPTS: string = `nodes run no scripts: ${IF_UNCHANGED}`;
 export const IMAGE = "kvorum compose up builds the image from the installed package, so there is none to pull";
 
 const COMPOSE_COMMANDS: readonly Habit[] = [
@@ -181,12 +183,9 @@ const REDIS_COMMANDS: readonly Habit[] = [
     advice:
       "no command prints every operation: kvorum watch follows up to ten keys, and kvorum dev shows an application's calls and their latency",
   },
-  {
-    typed: ["latency"],
-    advice: "kvorum links measures the round trips between regions, and kvorum bench the operations",
-  },
+  { typed: ["latency"], advice: LATENCY },
   { typed: ["client"], advice: "clients are not listed; a node's metric kvorum_connections counts them" },
-  { typed: ["eval", "evalsha", "script"], advice: `nodes run no scripts: ${IF_UNCHANGED}` },
+  { typed: ["eval", "evalsha", "script"], advice: SCRIPTS },
   { typed: ["select"], advice: "pass --database NAME to each command, or use .database NAME in kvorum shell" },
   {
     typed: ["flushall", "flushdb"],

@@ -7,9 +7,11 @@ import {
   IF_UNCHANGED,
   IMAGE,
   KEYS,
+  LATENCY,
   ONE_DATACENTER,
   RESOURCES,
   SCALE,
+  SCRIPTS,
   START,
 } from "./command-habits.ts";
 
@@ -241,13 +243,10 @@ const REDIS_OPTIONS: readonly OptionHabit[] = [
   { typed: ["--scan", "--pattern"], advice: KEYS },
   { typed: ["--stat"], advice: "use kvorum status --watch" },
   { typed: ["--bigkeys", "--memkeys"], advice: `keys are not ranked by size; ${RESOURCES}` },
-  {
-    typed: ["--latency", "--latency-history"],
-    advice: "kvorum links measures the round trips between regions, and kvorum bench the operations",
-  },
+  { typed: ["--latency", "--latency-history"], advice: LATENCY },
   { typed: ["--pipe"], advice: "pipe commands into kvorum shell, or the records of an export into kvorum import" },
   { typed: ["--rdb"], advice: "use kvorum backup FILE" },
-  { typed: ["--eval"], advice: `nodes run no scripts: ${IF_UNCHANGED}` },
+  { typed: ["--eval"], advice: SCRIPTS },
 ];
 
 export const OPTION_HABITS: readonly OptionHabit[] = [
