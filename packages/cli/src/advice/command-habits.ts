@@ -42,7 +42,7 @@ export const ONE_DATACENTER =
   "kvorum fault kill DATACENTER stops one datacenter, and kvorum down the whole cluster, whose data it deletes unless you started it with --data DIR or pass --keep";
 export const START =
   "kvorum fault restart DATACENTER starts a stopped datacenter, kvorum up --data DIR --topology REGIONS a stopped cluster, and kvorum up a new one";
-export const KEYS = `kvorum list prints every key and value, and kvorum list '["users"]' those under a prefix; it takes no pattern`;
+export const KEYS = `kvorum list prints the keys and their values, up to its --limit, and kvorum list '["users"]' those under a prefix; it takes no pattern`;
 export const RESOURCES =
   "kvorum status --json has each datacenter's pid, for top or ps; for containers, use docker stats. kvorum database list shows the size of the data";
 export const SCALE =
@@ -158,11 +158,11 @@ const REDIS_COMMANDS: readonly Habit[] = [
   { typed: ["mget"], advice: "get reads one key, and list reads the keys under a prefix" },
   {
     typed: ["hset", "hmset", "hget", "hmget", "hgetall", "hkeys", "hvals", "hdel", "hexists", "hlen", "hscan"],
-    advice: `give each field a key: kvorum set '["user",1,"name"]' '"Ada"' writes one, and kvorum list '["user",1]' reads all`,
+    advice: `give each field a key: kvorum set '["user",1,"name"]' '"Ada"' writes one, and kvorum list '["user",1]' reads them`,
   },
   {
     typed: ["sadd", "srem", "smembers", "sismember", "scard", "sscan"],
-    advice: `give each member a key: kvorum set '["tags","red"]' true adds one, and kvorum list '["tags"]' reads all`,
+    advice: `give each member a key: kvorum set '["tags","red"]' true adds one, and kvorum list '["tags"]' reads them`,
   },
   {
     typed: ["zadd", "zrem", "zrange", "zrevrange", "zrangebyscore", "zscore", "zincrby", "zcard"],
