@@ -13,7 +13,8 @@ export function otherClusterText(
   const words = clusterFlagOf(inside.startsWith("..") ? directory : inside);
   return (
     `a cluster is already running here: ${id}, started ${formatAgo(nowMs - startedAtMs)}; starting another, which commands will use by default\n` +
-    `  the previous one: kvorum status${words}, kvorum down${words}\n`
+    `  the previous one: kvorum status${words}, kvorum down${words}\n` +
+    "  to keep only the previous one: kvorum down, which stops the new one\n"
   );
 }
 
