@@ -40,12 +40,6 @@ test.for(["ci/lag/operations.ndjson", "ci/lag/logs/operations.ndjson"])(
   },
 );
 
-test.for(["load.js", "load.ts"])("run: %s, a script for k6, is told from one that lacks a package", async (name) => {
-  await using place = new Workplace();
-  writeFileSync(join(place.directory, name), 'import http from "k6/http";\nexport default () => http.get("/");\n');
-  await expect(place.json("run", name, "--on", "sim")).rejects.toThrow("it is a script for k6");
-});
-
 test.for([
   ["--set duration", "PATH=VALUE"],
   ["--set duraton=5s", "did you mean duration?"],

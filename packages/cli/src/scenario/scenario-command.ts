@@ -79,6 +79,9 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
     if (note !== null) {
       warn(note);
     }
+    if (loaded.warning !== undefined) {
+      warn(loaded.warning);
+    }
     interruption.signal.addEventListener("abort", () => warn(INTERRUPTED));
     const run: ClockedRun = {
       loaded,

@@ -21,6 +21,7 @@ import {
   scenarioFromInput,
   scenarioFromYaml,
 } from "../run/load-scenario.ts";
+import { describeIgnoredOptions, findK6Cause } from "../schema/k6-habits.ts";
 import type { RateTable, ReadRateTable } from "../schema/ramp-files.ts";
 import { findRegionProblems, withClientsOf } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
@@ -33,9 +34,6 @@ import { readRateTable } from "./read-rate-table.ts";
 
 /** Every other file is read as YAML, whose syntax errors would not name the cause for these. */
 const UNSUPPORTED_SCRIPT_SUFFIXES: readonly string[] = [".cjs", ".cts", ".jsx", ".tsx"];
-
-/** k6's modules are built into k6, so installing a package would not help. */
-const K6_IMPORT = /Cannot find (?:module|package) 'k6['/]/;
 
 export interface LoadedScenario {
   /** Absolute path. */
@@ -53,6 +51,8 @@ export interface LoadedScenario {
   readonly text: string;
   /** Reads each file of a ramp once, so that all points of a sweep share it. */
   readonly readTable: ReadRateTable;
+  /** Set if the script exports settings that have no effect. */
+  readonly warning?: string | undefined;
   /** Set if this is a built-in scenario on other regions than its own. */
   readonly mapping?: Mapping;
 }
@@ -170,12 +170,10 @@ function topologyNamed(file: string, name: string, fail: (message: string) => ne
 async function loadModule(file: string, mode: Cluster["mode"], readTable: ReadRateTable): Promise<LoadedScenario> {
   const exports = await importScript(file, mode).catch((thrown: unknown) => {
     const attempt = `${shownPath(file)} cannot be loaded`;
-    throw K6_IMPORT.test(String(thrown))
-      ? new KvorumError(
-          "invalid_config",
-          `${attempt}: it is a script for k6; kvorum scenario new lag.ts creates one for kvorum`,
-        )
-      : loadFailure(attempt, thrown);
+    const cause = findK6Cause(thrown);
+    throw cause === undefined
+      ? loadFailure(attempt, thrown)
+      : new KvorumError("invalid_config", `${attempt}: ${cause}`);
   });
   const played = playedFrom(exports, file);
   const { input } = played;
@@ -201,6 +199,7 @@ async function loadModule(file: string, mode: Cluster["mode"], readTable: ReadRa
     input,
     play,
     hasOwnSteps: played.play !== NO_PLAY,
+    warning: describeIgnoredOptions(exports),
     topology,
     text: readTextFile(file, shownPath(file)),
     readTable,

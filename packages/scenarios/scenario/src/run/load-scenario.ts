@@ -1,7 +1,8 @@
 // Parses and validates a scenario. Errors give the location of each problem.
 
 import { KvorumError } from "@kvorum/base";
-import { parseYamlFile, schemaProblems } from "@kvorum/wan";
+import { type ConfigProblem, parseYamlFile, schemaProblems } from "@kvorum/wan";
+import { findK6OptionAdvice } from "../schema/k6-habits.ts";
 import type { ReadRateTable } from "../schema/ramp-files.ts";
 import type { ScenarioInput } from "../schema/scenario-fields.ts";
 import { type Scenario, scenarioSchemaOf } from "../schema/scenario-schema.ts";
@@ -23,9 +24,16 @@ export function loadScenario(text: string, fileName = "scenario.yaml"): Scenario
 export function scenarioFromYaml(file: ReturnType<typeof parseYamlFile>, readTable?: ReadRateTable): Scenario {
   const parsed = scenarioSchemaOf({ isPlayed: false, readTable }).safeParse(file.value);
   if (!parsed.success) {
-    throw file.errorOf(schemaProblems(parsed.error.issues, file.value));
+    throw file.errorOf(schemaProblems(parsed.error.issues, file.value).map(withAdvice));
   }
   return parsed.data;
+}
+
+function withAdvice(problem: ConfigProblem): ConfigProblem {
+  const advice = problem.at === "key" ? findK6OptionAdvice(problem.path.at(-1)) : undefined;
+  return advice === undefined
+    ? problem
+    : { ...problem, message: `${problem.message.replace(/; did you mean .*/, "")}; ${advice}` };
 }
 
 /** A TypeScript scenario: the same fields as in YAML, plus a `play` function. */
@@ -107,7 +115,7 @@ export function hasRampFile(input: ScenarioInput | undefined): boolean {
 export function scenarioFromInput(input: ScenarioInput, readTable?: ReadRateTable): Scenario {
   const parsed = scenarioSchemaOf({ isPlayed: true, readTable }).safeParse(input);
   if (!parsed.success) {
-    const problems = schemaProblems(parsed.error.issues, input).map(({ message }) => message);
+    const problems = schemaProblems(parsed.error.issues, input).map((problem) => withAdvice(problem).message);
     throw new KvorumError("invalid_config", `scenario ${input.name}: ${problems.join("\n")}`);
   }
   return parsed.data;
