@@ -8,7 +8,8 @@ export const COMMAND_SYNONYMS: Readonly<Record<string, readonly string[]>> = {
   status: ["ps"],
   doctor: ["health", "ping", "alarm"],
   delete: ["del", "remove", "unlink"],
-  get: ["exists", "type", "strlen"],
+  get: ["exists", "type", "strlen", "getrange", "json.get"],
+  set: ["json.set"],
   export: ["dump"],
   backup: ["save", "bgsave", "bgrewriteaof"],
   failover: ["promote", "switchover"],
@@ -47,6 +48,8 @@ export const RESOURCES =
   "kvorum status --json has each datacenter's pid, for top or ps; for containers, use docker stats. kvorum database list shows the size of the data";
 export const SCALE =
   "kvorum datacenter add adds one to a running cluster, and a file for --topology lists those of a new one";
+export const RESTART_ON_CHANGE =
+  "to restart an application when its files change, use kvorum dev -- node --watch app.js";
 export const LATENCY = "kvorum links measures the round trips between regions, and kvorum bench the operations";
 export const SCRIPTS: string = `nodes run no scripts: ${IF_UNCHANGED}`;
 export const IMAGE = "kvorum compose up builds the image from the installed package, so there is none to pull";
@@ -72,6 +75,10 @@ const COMPOSE_COMMANDS: readonly Habit[] = [
       "kvorum shell runs data commands, and kvorum atomic a transaction; a local node's files are in the directory that kvorum status prints",
   },
   { typed: ["build", "pull", "images"], advice: `a local cluster needs no image; ${IMAGE}` },
+  {
+    typed: ["volumes"],
+    advice: "a local node's data is in the directory that kvorum status prints; for containers, use docker volume ls",
+  },
   { typed: ["port"], advice: "kvorum status prints the addresses of each region" },
   {
     typed: ["events"],
@@ -83,7 +90,7 @@ const COMPOSE_COMMANDS: readonly Habit[] = [
   {
     typed: ["config"],
     advice:
-      "a node's settings are fixed at its start: a local node has them in DATACENTER/config.json, in the directory that kvorum status prints, and docs/reference/configuration.md lists all. kvorum compose prints the Compose file",
+      "a node's settings are fixed at its start: a local node has them in DATACENTER/config.json, in the directory that kvorum status prints, and docs/reference/configuration.md lists all. kvorum status lists the datacenters, and kvorum compose prints the Compose file",
   },
   {
     typed: ["wait"],
@@ -99,14 +106,18 @@ const K6_COMMANDS: readonly Habit[] = [
 const ETCDCTL_COMMANDS: readonly Habit[] = [
   { typed: ["put"], advice: `use set, with an array as the key and JSON as the value: kvorum set '["name"]' '"Ada"'` },
   {
-    typed: ["txn", "multi"],
+    typed: ["txn", "multi", "discard"],
     advice: "give all steps to one command, as in kvorum atomic check KEY VERSIONSTAMP set KEY VALUE delete KEY",
   },
   {
     typed: ["member", "cluster", "replicaof", "slaveof", "sentinel"],
     advice: "kvorum status lists the datacenters, and kvorum datacenter adds or removes one",
   },
-  { typed: ["endpoint"], advice: "kvorum status shows each datacenter, and kvorum doctor checks their health" },
+  {
+    typed: ["endpoint"],
+    advice:
+      "kvorum status shows each datacenter, and kvorum doctor checks their health; to compare their data, kvorum status --json has a stateDigest, which is equal at the same applied index",
+  },
   {
     typed: ["snapshot"],
     advice:
@@ -127,7 +138,11 @@ const ETCDCTL_COMMANDS: readonly Habit[] = [
     advice:
       "there are no users, and a local cluster has no access control to set up; a cluster on your own hosts has tokens, which kvorum token add creates (docs/reference/security.md)",
   },
-  { typed: ["role"], advice: "kvorum status shows each datacenter's role, and kvorum token add grants rights" },
+  {
+    typed: ["role"],
+    advice:
+      "kvorum status shows each datacenter's role, and kvorum token add grants rights, by --database and not by key prefix",
+  },
   {
     typed: ["check"],
     advice:
@@ -146,10 +161,10 @@ const REDIS_COMMANDS: readonly Habit[] = [
     typed: ["incr", "incrby", "incrbyfloat", "hincrby", "decr", "decrby"],
     advice: `use kvorum sum '["visits"]' 1 --number, or -1 to subtract`,
   },
-  { typed: ["expire", "pexpire", "expireat", "persist", "setex", "psetex", "getex"], advice: EXPIRY },
+  { typed: ["expire", "pexpire", "expireat", "pexpireat", "persist", "setex", "psetex", "getex"], advice: EXPIRY },
   { typed: ["ttl", "pttl", "expiretime"], advice: "an expiry cannot be read, so store the deadline in the value" },
   { typed: ["setnx"], advice: IF_ABSENT },
-  { typed: ["getset", "append", "setrange"], advice: IF_UNCHANGED },
+  { typed: ["getset", "append", "setrange", "setbit"], advice: IF_UNCHANGED },
   {
     typed: ["rename", "copy", "move", "getdel"],
     advice: "read the key with kvorum get, then use kvorum atomic check KEY VERSIONSTAMP set NEW_KEY VALUE delete KEY",
@@ -157,24 +172,72 @@ const REDIS_COMMANDS: readonly Habit[] = [
   { typed: ["mset", "msetnx"], advice: "use kvorum atomic set KEY VALUE set KEY VALUE" },
   { typed: ["mget"], advice: "get reads one key, and list reads the keys under a prefix" },
   {
-    typed: ["hset", "hmset", "hget", "hmget", "hgetall", "hkeys", "hvals", "hdel", "hexists", "hlen", "hscan"],
+    typed: [
+      "hset",
+      "hmset",
+      "hget",
+      "hmget",
+      "hgetall",
+      "hkeys",
+      "hvals",
+      "hdel",
+      "hexists",
+      "hlen",
+      "hsetnx",
+      "hscan",
+    ],
     advice: `give each field a key: kvorum set '["user",1,"name"]' '"Ada"' writes one, and kvorum list '["user",1]' reads them`,
   },
   {
-    typed: ["sadd", "srem", "smembers", "sismember", "scard", "sscan"],
+    typed: ["sadd", "srem", "smembers", "sismember", "scard", "sscan", "spop", "sinter", "sunion", "sdiff"],
     advice: `give each member a key: kvorum set '["tags","red"]' true adds one, and kvorum list '["tags"]' reads them`,
   },
   {
-    typed: ["zadd", "zrem", "zrange", "zrevrange", "zrangebyscore", "zscore", "zincrby", "zcard"],
+    typed: [
+      "zadd",
+      "zrem",
+      "zrange",
+      "zrevrange",
+      "zrangebyscore",
+      "zscore",
+      "zincrby",
+      "zcard",
+      "zrank",
+      "zrevrank",
+      "zcount",
+      "zpopmin",
+    ],
     advice: `keys are sorted, so put the score in the key: kvorum set '["scores",42,"ada"]' true, then kvorum list '["scores"]'`,
   },
   {
-    typed: ["lpush", "rpush", "lpop", "rpop", "blpop", "brpop", "lrange", "llen", "xadd", "xread", "xrange", "xlen"],
+    typed: [
+      "lpush",
+      "rpush",
+      "lpop",
+      "rpop",
+      "blpop",
+      "brpop",
+      "lrange",
+      "llen",
+      "lindex",
+      "lset",
+      "lrem",
+      "ltrim",
+      "lmove",
+      "rpoplpush",
+      "xadd",
+      "xread",
+      "xrange",
+      "xlen",
+      "xgroup",
+      "xreadgroup",
+      "xack",
+    ],
     advice:
       "a database has one queue: kvorum enqueue adds to it, kvorum listen takes from it, and kvorum queue shows it. For a list that stays, use numbered keys",
   },
   {
-    typed: ["publish", "subscribe", "psubscribe"],
+    typed: ["publish", "subscribe", "psubscribe", "pubsub"],
     advice:
       "there are no channels: every kvorum watch KEY sees a set of that key, while a message of kvorum enqueue goes to one kvorum listen",
   },
@@ -211,9 +274,5 @@ export const COMPOSE_HABITS: readonly Habit[] = [
   { typed: ["version"], advice: "use docker compose version, or kvorum --version" },
   { typed: ["rm"], advice: "kvorum compose down removes the containers, and with --volumes their data" },
   { typed: ["scale"], advice: SCALE },
-  {
-    typed: ["watch"],
-    advice:
-      "to restart an application when its files change, use its runtime's option: kvorum dev -- node --watch app.js",
-  },
+  { typed: ["watch"], advice: RESTART_ON_CHANGE },
 ];

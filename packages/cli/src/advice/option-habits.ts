@@ -10,6 +10,7 @@ import {
   LATENCY,
   ONE_DATACENTER,
   RESOURCES,
+  RESTART_ON_CHANGE,
   SCALE,
   SCRIPTS,
   START,
@@ -22,6 +23,8 @@ export interface OptionHabit extends Habit {
 
 export const ADDRESS_ADVICE =
   "commands take no address: they find the cluster that was started in this directory, or the one that --cluster names";
+
+export const WATCH_LOOP = "run yours for each change with kvorum watch KEY --json | while read -r change; do …; done";
 
 const RESULT_FILES =
   "every run writes report.html, report.json, report.junit.xml and summary.md to --out DIR, and --json prints the report";
@@ -44,7 +47,7 @@ const COMPOSE_OPTIONS: readonly OptionHabit[] = [
     typed: ["--remove-orphans"],
     advice: "omit it: Compose would remove the containers of your own Compose file too",
   },
-  { where: "compose up", typed: ["--pull", "--no-build", "--no-cache"], advice: `omit it: ${IMAGE}` },
+  { where: "compose up", typed: ["--pull", "--quiet-pull", "--no-build", "--no-cache"], advice: `omit it: ${IMAGE}` },
   {
     where: "compose up",
     typed: ["--force-recreate", "-V", "--renew-anon-volumes"],
@@ -57,8 +60,25 @@ const COMPOSE_OPTIONS: readonly OptionHabit[] = [
   },
   {
     where: "up",
-    typed: ["--build", "--pull", "--no-build", "--wait"],
+    typed: ["--build", "--pull", "--quiet-pull", "--no-build", "--wait", "--wait-timeout"],
     advice: "omit it: up needs no image, and --detach returns once the cluster is ready",
+  },
+  {
+    where: "up",
+    typed: ["--remove-orphans"],
+    advice: "omit it: kvorum doctor finds orphaned clusters, and says how to remove them",
+  },
+  {
+    where: "up",
+    typed: ["--no-recreate"],
+    advice: "up always starts a cluster, so write kvorum status || kvorum up --detach",
+  },
+  { where: "up", typed: ["-w", "--watch"], advice: RESTART_ON_CHANGE },
+  { where: "compose up", typed: ["-w", "--watch"], advice: RESTART_ON_CHANGE },
+  {
+    where: "compose up",
+    typed: ["--no-recreate", "--wait-timeout"],
+    advice: "omit it: compose up keeps containers that are up to date, and returns once the cluster is ready",
   },
   { where: "up", typed: ["-f", "--file"], advice: "use --topology FILE" },
   {
@@ -85,6 +105,11 @@ const COMPOSE_OPTIONS: readonly OptionHabit[] = [
     where: "compose ps",
     typed: ["-a", "--all"],
     advice: "omit it: stopped containers are listed too; for a local cluster, use kvorum status",
+  },
+  {
+    where: "status",
+    typed: ["-q", "--services", "--filter", "--status"],
+    advice: "kvorum status --json lists the datacenters, with the name and state of each",
   },
   { where: "status", typed: ["-a", "--all"], advice: "omit it: status lists stopped datacenters too" },
   { typed: ["--scale"], advice: SCALE },
@@ -122,10 +147,16 @@ const K6_OPTIONS: readonly OptionHabit[] = [
   },
   {
     where: "run",
-    typed: ["--summary-export", "--summary-trend-stats", "--summary-time-unit", "--summary-mode"],
+    typed: [
+      "--web-dashboard-export",
+      "--summary-export",
+      "--summary-trend-stats",
+      "--summary-time-unit",
+      "--summary-mode",
+    ],
     advice: `${RESULT_FILES}; the HTML and JSON have the percentiles p50, p90, p95, p99 and p99.9`,
   },
-  { where: "run", typed: ["-o"], advice: NO_OUTPUTS },
+  { where: "run", typed: ["-o", "--output"], advice: NO_OUTPUTS },
   {
     where: "run",
     typed: ["--no-thresholds"],
@@ -162,6 +193,25 @@ const K6_OPTIONS: readonly OptionHabit[] = [
     typed: ["--insecure-skip-tls-verify"],
     advice: "certificates are always verified: name the CA in the JSON cluster file that --cluster names",
   },
+  {
+    where: "run",
+    typed: ["--no-setup", "--no-teardown"],
+    advice: "a script inherits the environment: let its setup or teardown return early if a variable is set",
+  },
+  { where: "run", typed: ["--no-usage-report"], advice: "omit it: kvorum sends no usage report" },
+  {
+    where: "run",
+    typed: ["--include-system-env-vars"],
+    advice: "omit it: a script inherits the environment, in process.env",
+  },
+  { where: "run", typed: ["-w", "--throw"], advice: "use --strict, with which an inconclusive check fails too" },
+  { where: "run", typed: ["-a", "--address"], advice: "omit it: a live run prints the URL of a page that follows it" },
+  { where: "run", typed: ["--dry-run"], advice: "kvorum scenario check validates a scenario without running it" },
+  {
+    where: "run",
+    typed: ["--min-iteration-duration"],
+    advice: "operations start on schedule: use --set workloads.0.ratePerSecond=100",
+  },
   { where: "run", typed: ["--compatibility-mode"], advice: "omit it: a script in TypeScript runs as it is" },
   { typed: ["--no-color", "--no-ansi"], advice: "set NO_COLOR=1 in the environment" },
 ];
@@ -180,8 +230,13 @@ const ETCDCTL_OPTIONS: readonly OptionHabit[] = [
     advice: "there is no delete by prefix: list the keys and delete each, or use kvorum database drop",
   },
   {
+    where: "set",
+    typed: ["--ignore-value", "--ignore-lease"],
+    advice: `set replaces both the value and the expiry: ${EXPIRY}`,
+  },
+  {
     where: "watch",
-    typed: ["--prefix"],
+    typed: ["--prefix", "--from-key"],
     advice: "watch takes up to ten keys and no prefix: update a marker key with each write",
   },
   {
@@ -218,7 +273,20 @@ const ETCDCTL_OPTIONS: readonly OptionHabit[] = [
   },
   {
     where: "--cluster",
-    typed: ["--user", "--password", "--pass", "-a", "--cacert", "--cert", "--key", "--tls"],
+    typed: [
+      "--user",
+      "--password",
+      "--pass",
+      "-a",
+      "--cacert",
+      "--cert",
+      "--key",
+      "--tls",
+      "--insecure",
+      "--insecure-transport",
+      "--insecure-skip-tls-verify",
+      "--no-auth-warning",
+    ],
     advice:
       "a local cluster needs no credentials; for another, tokens and certificates go in the JSON cluster file that --cluster names",
   },
@@ -241,9 +309,10 @@ const REDIS_OPTIONS: readonly OptionHabit[] = [
     advice: "repeat the command in a loop of your shell; kvorum watch KEY prints a key at every change",
   },
   { typed: ["--scan", "--pattern"], advice: KEYS },
+  { typed: ["--hotkeys"], advice: "accesses are not counted by key; kvorum dev shows an application's calls" },
   { typed: ["--stat"], advice: "use kvorum status --watch" },
-  { typed: ["--bigkeys", "--memkeys"], advice: `keys are not ranked by size; ${RESOURCES}` },
-  { typed: ["--latency", "--latency-history"], advice: LATENCY },
+  { typed: ["--bigkeys", "--memkeys", "--keystats"], advice: `keys are not ranked by size; ${RESOURCES}` },
+  { typed: ["--latency", "--latency-history", "--latency-dist"], advice: LATENCY },
   { typed: ["--pipe"], advice: "pipe commands into kvorum shell, or the records of an export into kvorum import" },
   { typed: ["--rdb"], advice: "use kvorum backup FILE" },
   { typed: ["--eval"], advice: SCRIPTS },
@@ -281,12 +350,15 @@ export const EXCESS_ADVICE: Readonly<Record<string, string>> = {
 export const MISSING_ADVICE: Readonly<Record<string, string>> = {
   value: FROM_FILE,
   scenario: "name a file, such as lag.ts, or one of kvorum scenario list",
-  keys: "watch prints the changes of keys; to restart an application when its files change, use kvorum dev -- node --watch app.js",
+  keys: `watch prints the changes of keys; ${RESTART_ON_CHANGE}`,
 };
 
-/** In k6, `--out json=results.json` names a format and a file. */
-export function findOutputNote(out: string): string | undefined {
-  return /^(?:(?:json|csv|influxdb|statsd)=|experimental-prometheus|web-dashboard$)/.test(out)
-    ? `--out takes no format, so ${out} will be a directory; ${NO_OUTPUTS}`
-    : undefined;
+/** What `run` accepts although it means something else in k6, where `--out json=FILE` names a format and K6_VUS is `--vus`. */
+export function findK6Notes(out: string, variables: readonly string[]): readonly string[] {
+  const hasFormat = /^(?:(?:json|csv|influxdb|statsd)=|experimental-prometheus|web-dashboard$)/.test(out);
+  const ignored = K6_OPTIONS.flatMap(({ typed, advice }) => {
+    const names = typed.map((flag) => flag.replace("--", "K6_").replaceAll("-", "_").toUpperCase());
+    return variables.filter((name) => names.includes(name)).map((name) => `${name} is ignored; ${advice}`);
+  });
+  return hasFormat ? [`--out takes no format, so ${out} will be a directory; ${NO_OUTPUTS}`, ...ignored] : ignored;
 }

@@ -11,12 +11,21 @@ import {
   MISSING_ADVICE,
   OPTION_HABITS,
   type OptionHabit,
+  WATCH_LOOP,
 } from "./option-habits.ts";
 
 export interface Usage {
   readonly program: Command;
   readonly argv: readonly string[];
 }
+
+/** Two edits of a shorter word give other words: `set` from `reset`, `--detach` from `--attach`. */
+const TWO_TYPOS_LETTERS_MIN = 7;
+
+/** A shorter word is one letter from several names, as `cp` is from `up`. */
+const SUGGESTION_LETTERS_MIN = 3;
+
+const SCENARIO_FILE = /\.(?:m?[jt]s|ya?ml)$/;
 
 /** Ends with the help of the innermost command that was named. */
 export function describeUsageError(usage: Usage, error: CommanderError): string {
@@ -29,12 +38,18 @@ export function describeUnknownCommand(name: string, names: readonly string[]): 
   return `unknown command '${name}'${advice === undefined ? "" : `; ${advice}`}`;
 }
 
-/** The mistakes after which Commander would print the overview, and succeed. */
-export function findUnnoticedMistake({ program, argv }: Usage): string | undefined {
+/** The mistakes that Commander accepts: it would print the overview, or take a command for keys. */
+export function findUnnoticedMistake(
+  { program, argv }: Usage,
+  [afterOptions = ""]: readonly string[],
+): string | undefined {
   const [first, topic] = argv;
   const names = [...namesIn(program), "help"];
   if (first === "help" && topic !== undefined && !topic.startsWith("-") && !names.includes(topic)) {
     return `${describeUnknownCommand(topic, names)} (see kvorum --help)`;
+  }
+  if (first === "watch" && /^[\w./]/.test(afterOptions)) {
+    return `watch runs no command; ${WATCH_LOOP} (see kvorum watch --help)`;
   }
   const [, host = "", next] = argv.includes("-h") ? argv.slice(argv.indexOf("-h")) : [];
   return next === "-p" || /^(?:localhost|\d+(?:\.\d+){3})$/.test(host)
@@ -61,8 +76,10 @@ function findAdvice(usage: Usage, { code, message }: CommanderError): string | u
   if (pathOf(command) === "compose" && /^\w/.test(argv[1] ?? "")) {
     return describeUnknownCompose(command, argv[1] ?? "", argv);
   }
-  if (code === "commander.unknownCommand" && !message.includes("Did you mean")) {
-    return `unknown command '${quoted}'; ${command.name()} is to ${command.description()}, and takes ${namesIn(command).join(", ")}`;
+  if (code === "commander.unknownCommand") {
+    const names = namesIn(command);
+    const choices = `${command.name()} is to ${command.description()}, and takes ${names.join(", ")}`;
+    return `unknown command '${quoted}'; ${suggestName(quoted, names) ?? choices}`;
   }
   if (code === "commander.missingArgument") {
     const advice = MISSING_ADVICE[quoted];
@@ -81,20 +98,37 @@ function findAdvice(usage: Usage, { code, message }: CommanderError): string | u
   const advice =
     command === program
       ? findLeadingOptionAdvice(usage, flag)
-      : (findHabit(OPTION_HABITS, command, [flag]) ??
-        (message.includes("Did you mean") ? undefined : adviseOnOptions(command, argv)));
+      : (findHabit(OPTION_HABITS, command, [flag]) ?? adviseOnOptions(command, flag, argv));
   return advice && `unknown option '${flag}'; ${advice}`;
 }
 
 /** Suggests the one of `names` that was probably meant. A synonym of another command of kvorum gets its full name. */
 function findCommandAdvice(name: string, names: readonly string[]): string | undefined {
   const word = name.toLowerCase();
-  const meant =
-    Object.keys(COMMAND_SYNONYMS).find((it) => COMMAND_SYNONYMS[it]?.includes(word)) ?? nearestName(name, names);
+  const meant = SCENARIO_FILE.test(word)
+    ? `run ${shellWord(name)}`
+    : Object.keys(COMMAND_SYNONYMS).find((it) => COMMAND_SYNONYMS[it]?.includes(word));
   return (
     COMMAND_HABITS.find(({ typed }) => typed.includes(word))?.advice ??
-    (meant && `did you mean ${names.includes(meant) ? meant : `kvorum ${meant}`}?`)
+    (meant && `did you mean ${names.includes(meant) ? meant : `kvorum ${meant}`}?`) ??
+    suggestName(word, names)
   );
+}
+
+/** Only for a typo, two swapped letters or an abbreviation. */
+function suggestName(typed: string, names: readonly string[]): string | undefined {
+  const letters = typed.replace(/^-+/, "").length;
+  if (letters < SUGGESTION_LETTERS_MIN) {
+    return undefined;
+  }
+  const typosMax = letters < TWO_TYPOS_LETTERS_MIN ? 1 : 2;
+  const swaps = [...typed].map(
+    (letter, i) => `${typed.slice(0, i)}${typed.charAt(i + 1)}${letter}${typed.slice(i + 2)}`,
+  );
+  const nearest = names.find((name) => swaps.includes(name)) ?? nearestName(typed, names, typosMax);
+  const longer = names.filter((name) => name.startsWith(typed));
+  const meant = [...new Set([...longer, ...(nearest === undefined ? [] : [nearest])])];
+  return meant.length === 0 ? undefined : `did you mean ${meant.join(" or ")}?`;
 }
 
 function describeExcess(command: Command, argv: readonly string[]): string | undefined {
@@ -109,11 +143,10 @@ function describeExcess(command: Command, argv: readonly string[]): string | und
 }
 
 function describeUnknownCompose(compose: Command, name: string, argv: readonly string[]): string {
-  // Two-letter names, such as cp, are one letter from up and ps.
-  const meant = name.length > 2 ? nearestName(name, namesIn(compose)) : undefined;
   const advice =
     COMPOSE_HABITS.find(({ typed }) => typed.includes(name))?.advice ??
-    (meant === undefined ? adviseDocker(argv) : `did you mean ${meant}?`);
+    suggestName(name, namesIn(compose)) ??
+    adviseDocker(argv);
   return `unknown command '${name}'; ${advice}`;
 }
 
@@ -128,11 +161,13 @@ function findLeadingOptionAdvice({ program, argv }: Usage, flag: string): string
   const start = argv.findIndex((word) => namesIn(program).includes(word));
   if (start === -1) {
     const habit = OPTION_HABITS.find(({ where, typed }) => (where?.startsWith("--") ?? true) && typed.includes(flag));
-    return flag === "-v" ? "did you mean --version?" : habit?.advice;
+    return flag === "-v"
+      ? "did you mean --version?"
+      : (habit?.advice ?? suggestName(flag, [...flagsOf(program), "--help"]));
   }
   const command = commandsNamed({ program, argv: argv.slice(start) }).at(-1) ?? program;
   if (!hasOption(command, flag)) {
-    return findHabit(OPTION_HABITS, command, [flag]);
+    return findHabit(OPTION_HABITS, command, [flag]) ?? adviseOnOptions(command, flag, argv.slice(start));
   }
   const end = argv.includes("--") ? argv.indexOf("--") : argv.length;
   const words = [...argv.slice(start, end), ...argv.slice(0, start), ...argv.slice(end)];
@@ -140,12 +175,17 @@ function findLeadingOptionAdvice({ program, argv }: Usage, flag: string): string
 }
 
 /** Docker's own `up` and `down` would skip kvorum's checks, and act on the user's containers too. */
-function adviseOnOptions(command: Command, argv: readonly string[]): string | undefined {
+function adviseOnOptions(command: Command, flag: string, argv: readonly string[]): string | undefined {
+  const flags = flagsOf(command);
+  const suggestion = suggestName(flag, [...flags, "--help"]);
   if (["compose logs", "compose ps"].includes(pathOf(command))) {
-    return adviseDocker(argv);
+    return suggestion ?? adviseDocker(argv);
   }
-  const flags = command.options.flatMap(({ long, hidden }) => (hidden ? [] : (long ?? [])));
-  return flags.length === 0 ? undefined : `${pathOf(command)} takes ${flags.join(", ")}`;
+  return suggestion ?? (flags.length === 0 ? undefined : `${pathOf(command)} takes ${flags.join(", ")}`);
+}
+
+function flagsOf({ options }: Command): readonly string[] {
+  return options.flatMap(({ long, hidden }) => (hidden ? [] : (long ?? [])));
 }
 
 function adviseDocker([, ...words]: readonly string[]): string {
@@ -165,11 +205,11 @@ function namesIn({ commands }: Command): readonly string[] {
   return commands.map((command) => command.name());
 }
 
-/** Commander's message as one sentence. */
+/** Commander's message as one sentence, without its suggestion. */
 function sentenceFrom(message: string): string {
   return message
     .replace(/^error: /, "")
-    .replace(/\n\(Did you mean (.*)\?\)$/, "; did you mean $1?")
+    .replace(/\n\(Did you mean .*\?\)$/, "")
     .replace(
       / is invalid( for argument '.*')?\. ([A-Z])?/,
       (_, where = "", letter = "") => ` is invalid${where}: ${letter.toLowerCase()}`,

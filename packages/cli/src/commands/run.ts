@@ -2,7 +2,7 @@
 import { KvorumError, shellWord } from "@kvorum/base";
 import type { SeedRange } from "@kvorum/fault-search/corpus";
 import { type Command, Option } from "commander";
-import { findOutputNote } from "../advice/option-habits.ts";
+import { findK6Notes } from "../advice/option-habits.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
 import {
@@ -84,8 +84,7 @@ async function run(context: CliContext, names: readonly string[], options: RunOp
     await runCommand(context, options, () => Promise.reject(new KvorumError("invalid_argument", wrong)));
     return;
   }
-  const note = findOutputNote(options.out ?? "");
-  if (note !== undefined) {
+  for (const note of findK6Notes(options.out ?? "", Object.keys(process.env))) {
     context.stderr.write(`${context.errorPaint.warning(note)}\n`);
   }
   const { findScenario } = await import("@kvorum/scenario/find");

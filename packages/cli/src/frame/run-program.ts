@@ -29,7 +29,7 @@ export async function runMain(
 export async function runProgram(context: CliContext, program: Command, argv: readonly string[]): Promise<void> {
   prepare(program, context);
   const optionsEnd = argv.includes("--") ? argv.indexOf("--") : argv.length;
-  const mistake = findUnnoticedMistake({ program, argv: argv.slice(0, optionsEnd) });
+  const mistake = findUnnoticedMistake({ program, argv: argv.slice(0, optionsEnd) }, argv.slice(optionsEnd + 1));
   if (mistake !== undefined) {
     reportError(context, { json: argv.includes("--json"), error: new KvorumError("invalid_argument", mistake) });
     return;
