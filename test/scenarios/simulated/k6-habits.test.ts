@@ -41,10 +41,11 @@ test("run: the advice on thresholds is a valid expectation", async () => {
 });
 
 test.for([
-  ["{ thresholds: {} }", true],
-  ["{ color: 'red' }", false],
-])("run: exported options %s get a warning: %s", async ([options, isWarned]) => {
+  ["options = { thresholds: {} }", true],
+  ["handleSummary = () => ({})", true],
+  ["options = { color: 'red' }", false],
+])("run: the export %s gets a warning: %s", async ([declaration, isWarned]) => {
   await using place = new Workplace();
-  const { exitCode, stderr } = await run(place, "load.ts", scriptWith({ top: `export const options = ${options};` }));
-  expect([exitCode, stderr.includes("options are for k6, and are ignored")]).toEqual([0, isWarned]);
+  const { exitCode, stderr } = await run(place, "load.ts", scriptWith({ top: `export const ${declaration};` }));
+  expect([exitCode, stderr.includes("for k6")]).toEqual([0, isWarned]);
 });

@@ -79,8 +79,8 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
     if (note !== null) {
       warn(note);
     }
-    if (loaded.warning !== undefined) {
-      warn(loaded.warning);
+    for (const warning of loaded.warnings ?? []) {
+      warn(warning);
     }
     interruption.signal.addEventListener("abort", () => warn(INTERRUPTED));
     const run: ClockedRun = {

@@ -21,7 +21,7 @@ import {
   scenarioFromInput,
   scenarioFromYaml,
 } from "../run/load-scenario.ts";
-import { describeIgnoredOptions, findK6Cause } from "../schema/k6-habits.ts";
+import { describeIgnoredExports, findK6Cause } from "../schema/k6-habits.ts";
 import type { RateTable, ReadRateTable } from "../schema/ramp-files.ts";
 import { findRegionProblems, withClientsOf } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
@@ -51,8 +51,8 @@ export interface LoadedScenario {
   readonly text: string;
   /** Reads each file of a ramp once, so that all points of a sweep share it. */
   readonly readTable: ReadRateTable;
-  /** Set if the script exports settings that have no effect. */
-  readonly warning?: string | undefined;
+  /** One for each export of the script that its author probably expects to have an effect. */
+  readonly warnings?: readonly string[];
   /** Set if this is a built-in scenario on other regions than its own. */
   readonly mapping?: Mapping;
 }
@@ -199,7 +199,7 @@ async function loadModule(file: string, mode: Cluster["mode"], readTable: ReadRa
     input,
     play,
     hasOwnSteps: played.play !== NO_PLAY,
-    warning: describeIgnoredOptions(exports),
+    warnings: describeIgnoredExports(exports),
     topology,
     text: readTextFile(file, shownPath(file)),
     readTable,

@@ -38,11 +38,16 @@ export function findK6Cause(thrown: unknown): string | undefined {
   return advice && `only k6 defines ${name}; ${advice}`;
 }
 
-/** A run would otherwise pass without the thresholds that its author expects it to check. */
-export function describeIgnoredOptions(exports: unknown): string | undefined {
-  const names = Object.keys(Object(Object(exports).options));
-  const advice = [...new Set(names.flatMap((name) => OPTION_ADVICE.get(name) ?? []))];
-  return advice.length === 0
-    ? undefined
-    : `the exported options are for k6, and are ignored; in defineScenario, ${advice.join("; ")}`;
+/** A run would otherwise pass without the thresholds or the files that its author expects. */
+export function describeIgnoredExports(exports: unknown): readonly string[] {
+  const { options, handleSummary } = Object(exports);
+  const advice = [...new Set(Object.keys(Object(options)).flatMap((name) => OPTION_ADVICE.get(name) ?? []))];
+  return [
+    ...(advice.length === 0
+      ? []
+      : [`the exported options are for k6, and are ignored; in defineScenario, ${advice.join("; ")}`]),
+    ...(handleSummary === undefined
+      ? []
+      : ["the exported handleSummary is for k6, and is ignored; read report.json in the --out directory"]),
+  ];
 }
