@@ -64,17 +64,22 @@ const COMPOSE_COMMANDS: readonly Habit[] = [
   },
   { typed: ["create"], advice: "kvorum up creates and starts a cluster, and kvorum scenario new creates a scenario" },
   {
-    typed: ["log", "logs"],
+    typed: ["log", "logs", "attach"],
     advice:
       "a node logs to DATACENTER/node.log in the directory that kvorum status prints: follow it with tail -f. For containers, use kvorum compose logs",
   },
   { typed: ["top", "stats", "memory"], advice: RESOURCES },
   {
-    typed: ["exec", "attach", "cp"],
+    typed: ["exec", "cp"],
     advice:
       "kvorum shell runs data commands, and kvorum atomic a transaction; a local node's files are in the directory that kvorum status prints",
   },
-  { typed: ["build", "pull", "images"], advice: `a local cluster needs no image; ${IMAGE}` },
+  { typed: ["build", "pull"], advice: `a local cluster needs no image; ${IMAGE}` },
+  {
+    typed: ["images"],
+    advice:
+      "a local cluster has no image, and a node's metric kvorum_build_info has its version; for containers, use docker images kvorum",
+  },
   {
     typed: ["volumes"],
     advice: "a local node's data is in the directory that kvorum status prints; for containers, use docker volume ls",
@@ -90,7 +95,7 @@ const COMPOSE_COMMANDS: readonly Habit[] = [
   {
     typed: ["config"],
     advice:
-      "a node's settings are fixed at its start: a local node has them in DATACENTER/config.json, in the directory that kvorum status prints, and docs/reference/configuration.md lists all. kvorum status lists the datacenters, and kvorum compose prints the Compose file",
+      "a node's settings are fixed at its start: a local node has them in DATACENTER/config.json, in the directory that kvorum status prints, and docs/reference/configuration.md lists all. kvorum status lists the datacenters, and kvorum compose --topology FILE validates a topology and prints its Compose file",
   },
   {
     typed: ["wait"],

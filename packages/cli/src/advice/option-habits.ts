@@ -60,7 +60,7 @@ const COMPOSE_OPTIONS: readonly OptionHabit[] = [
   },
   {
     where: "up",
-    typed: ["--build", "--pull", "--quiet-pull", "--no-build", "--wait", "--wait-timeout"],
+    typed: ["--build", "--pull", "--quiet-pull", "--no-build", "--wait"],
     advice: "omit it: up needs no image, and --detach returns once the cluster is ready",
   },
   {
@@ -72,6 +72,11 @@ const COMPOSE_OPTIONS: readonly OptionHabit[] = [
     where: "up",
     typed: ["--no-recreate"],
     advice: "up always starts a cluster, so write kvorum status || kvorum up --detach",
+  },
+  {
+    where: "up",
+    typed: ["--wait-timeout"],
+    advice: "omit it: --detach returns once the cluster is ready, and fails by itself if that takes too long",
   },
   { where: "up", typed: ["-w", "--watch"], advice: RESTART_ON_CHANGE },
   { where: "compose up", typed: ["-w", "--watch"], advice: RESTART_ON_CHANGE },
@@ -113,7 +118,11 @@ const COMPOSE_OPTIONS: readonly OptionHabit[] = [
   },
   { where: "status", typed: ["-a", "--all"], advice: "omit it: status lists stopped datacenters too" },
   { typed: ["--scale"], advice: SCALE },
-  { typed: ["--profile", "--no-deps"], advice: "every datacenter starts; --topology chooses the regions" },
+  {
+    typed: ["--profile"],
+    advice: "omit it: there are no profiles of services, and every datacenter of the --topology starts",
+  },
+  { typed: ["--no-deps"], advice: START },
   { typed: ["--env-file"], advice: "kvorum inherits the environment: load the file first, as in set -a; . ./.env" },
   {
     typed: ["--abort-on-container-exit", "--exit-code-from"],
@@ -122,6 +131,7 @@ const COMPOSE_OPTIONS: readonly OptionHabit[] = [
 ];
 
 const K6_OPTIONS: readonly OptionHabit[] = [
+  { where: "scenario new", typed: ["-f", "--force"], advice: "a file is never overwritten: delete it first" },
   { where: "run", typed: ["-d", "--duration"], advice: "use --set duration=30s" },
   {
     where: "run",
@@ -180,7 +190,7 @@ const K6_OPTIONS: readonly OptionHabit[] = [
   },
   {
     where: "run",
-    typed: ["--console-output", "--log-output", "--log-format"],
+    typed: ["--console-output", "--log-output"],
     advice: "redirect the output, as in kvorum run … >run.log 2>&1",
   },
   {
@@ -197,6 +207,12 @@ const K6_OPTIONS: readonly OptionHabit[] = [
     where: "run",
     typed: ["--no-setup", "--no-teardown"],
     advice: "a script inherits the environment: let its setup or teardown return early if a variable is set",
+  },
+  {
+    where: "run",
+    typed: ["--log-format"],
+    advice:
+      "messages are always text; --json prints the report as JSON, and --operation-log FILE has a line of JSON for each event",
   },
   { where: "run", typed: ["--no-usage-report"], advice: "omit it: kvorum sends no usage report" },
   {
@@ -248,6 +264,12 @@ const ETCDCTL_OPTIONS: readonly OptionHabit[] = [
     where: "--consistency",
     typed: ["--rev"],
     advice: "earlier versions are not kept; kvorum restore --to reads a moment from an archive",
+  },
+  {
+    where: "--database",
+    typed: ["--debug"],
+    advice:
+      "omit it: a read prints the datacenter that served it, each node has a node.log, and kvorum doctor checks the cluster",
   },
   { typed: ["--from-key"], advice: "use kvorum list '[]' --start KEY" },
   { typed: ["--sort-by", "--order"], advice: "kvorum list sorts by key only, and descends with --reverse" },
@@ -337,7 +359,8 @@ export const ARGUMENT_HABITS: readonly OptionHabit[] = [
 export const EXCESS_ADVICE: Readonly<Record<string, string>> = {
   get: "get reads one key; for a range, use kvorum list --start KEY --end KEY",
   set: "quote a key or value that has spaces; for several keys, use kvorum atomic set KEY VALUE set KEY VALUE",
-  delete: "for several keys, use kvorum atomic delete KEY delete KEY",
+  delete:
+    "no command deletes a range, so name each key: kvorum atomic delete KEY delete KEY; kvorum list --start KEY --end KEY shows those of a range",
   up: `${START}, with every datacenter of its --topology`,
   down: ONE_DATACENTER,
   status: "status lists every datacenter, so omit the name",

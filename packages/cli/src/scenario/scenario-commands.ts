@@ -148,7 +148,10 @@ async function writeNew(file: string, text: string): Promise<void> {
     await writeFile(file, text, { flag: "wx" });
   } catch (thrown) {
     if (existsSync(file)) {
-      throw new KvorumError("invalid_argument", `${shownPath(file)} already exists and was not overwritten`);
+      throw new KvorumError(
+        "invalid_argument",
+        `${shownPath(file)} already exists and was not overwritten; delete it, or choose another name`,
+      );
     }
     throw thrown;
   }

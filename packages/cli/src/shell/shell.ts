@@ -93,7 +93,8 @@ export class Shell {
       }
       const names = [...this.#commandNames(), "help"];
       if (!names.includes(name) && !name.startsWith("-")) {
-        throw new KvorumError("invalid_argument", `${describeUnknownCommand(name, names)} (see .help)`);
+        const problem = name === "kvorum" ? "in the shell, omit the word kvorum" : describeUnknownCommand(name, names);
+        throw new KvorumError("invalid_argument", `${problem} (see .help)`);
       }
       await (name.startsWith(".") ? this.#runDot(context, words) : this.#runCommand(context, words));
     } catch (error) {
