@@ -38,3 +38,9 @@ test("--embedded: a cluster's address creates no store", async () => {
   expect(results).toMatchObject([refusal, refusal]);
   expect(readdirSync(workplace.directory)).toEqual(before);
 });
+
+test("shell: a command that is copied from advice is told to omit its first word", async () => {
+  await using workplace = new Workplace();
+  const { stderr } = await workplace.pipe('kvorum set ["a"] 1', "shell", "--embedded", "app.db");
+  expect(stderr).toContain("omit the word kvorum");
+});
