@@ -137,7 +137,7 @@ const K6_OPTIONS: readonly OptionHabit[] = [
     where: "run",
     typed: ["-u", "--vus", "-i", "--iterations", "--rps", "--rate"],
     advice:
-      "a scenario's load is a rate for a duration: use --set workloads.0.ratePerSecond=100 and --set duration=30s",
+      "a scenario's load is a rate for a duration: use --set 'workloads.*.ratePerSecond=100' and --set duration=30s; --set 'workloads.*.clients=10' spreads each rate over ten clients",
   },
   {
     where: "run",
