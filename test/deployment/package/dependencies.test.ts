@@ -105,7 +105,8 @@ test("dependencies: a node serves health checks and reflection, whose libraries 
     const stream = connect(
       schema[`grpc.reflection.${version}.ServerReflection`] as ServiceDefinition,
     ).ServerReflectionInfo?.();
-    const [{ listServicesResponse }] = await once(stream.end({ listServices: "" }), "data");
+    // To its end: the stream would fail if the node stopped before it had sent the status.
+    const [{ listServicesResponse }] = await stream.end({ listServices: "" }).toArray();
     expect(listServicesResponse.service).toEqual(
       expect.arrayContaining([{ name: "kvorum.v1.Kv" }, { name: "grpc.health.v1.Health" }]),
     );
