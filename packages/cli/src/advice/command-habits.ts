@@ -8,7 +8,7 @@ export const COMMAND_SYNONYMS: Readonly<Record<string, readonly string[]>> = {
   status: ["ps"],
   doctor: ["health", "ping", "alarm"],
   delete: ["del", "remove", "unlink"],
-  get: ["exists", "type", "strlen", "getrange", "json.get"],
+  get: ["exists", "type", "strlen", "json.get"],
   set: ["json.set"],
   export: ["dump"],
   backup: ["save", "bgsave", "bgrewriteaof"],

@@ -30,10 +30,11 @@ export function scenarioFromYaml(file: ReturnType<typeof parseYamlFile>, readTab
 }
 
 function withAdvice(problem: ConfigProblem): ConfigProblem {
-  const advice = problem.at === "key" ? findK6OptionAdvice(problem.path.at(-1)) : undefined;
-  return advice === undefined
-    ? problem
-    : { ...problem, message: `${problem.message.replace(/; did you mean .*/, "")}; ${advice}` };
+  const { at, path } = problem;
+  // Elsewhere, such as in a fault, a field named rate is not the load.
+  const isOption = at === "key" && (path.length === 1 || (path.length === 3 && path[0] === "workloads"));
+  const advice = isOption ? findK6OptionAdvice(path.at(-1)) : undefined;
+  return advice === undefined ? problem : { ...problem, message: `${problem.message}; ${advice}` };
 }
 
 /** A TypeScript scenario: the same fields as in YAML, plus a `play` function. */
