@@ -46,6 +46,16 @@ test.for([
   ["options = { color: 'red' }", false],
 ])("run: the export %s gets a warning: %s", async ([declaration, isWarned]) => {
   await using place = new Workplace();
-  const { exitCode, stderr } = await run(place, "load.ts", scriptWith({ top: `export const ${declaration};` }));
-  expect([exitCode, stderr.includes("for k6")]).toEqual([0, isWarned]);
+  const { exitCode, stdout } = await run(place, "load.ts", scriptWith({ top: `export const ${declaration};` }));
+  expect([exitCode, stdout.includes("for k6")]).toEqual([0, isWarned]);
+});
+
+test.for([
+  ["run", "--on", "sim"],
+  ["sweep", "--vary", "duration=2s,3s"],
+] as const)("%s --seeds: ignored thresholds get a warning too", async ([command, ...options]) => {
+  await using place = new Workplace();
+  writeFileSync(join(place.directory, "load.ts"), scriptWith({ top: "export const options = { thresholds: {} };" }));
+  const { stdout } = await place.run(command, "load.ts", ...options, "--seeds", "1..1");
+  expect(stdout).toContain("options are for k6");
 });

@@ -28,7 +28,7 @@ import {
   requireCapabilities,
   requireMeasurable,
   signalledDatacenters,
-  withMappingNotes,
+  withLoadingNotes,
 } from "@kvorum/scenario/loading";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { describeDelays } from "@kvorum/wan";
@@ -76,7 +76,7 @@ export async function runOnSim(run: ClockedRun): Promise<Report> {
       return startSampling;
     },
   });
-  return withMappingNotes(report, run.loaded);
+  return withLoadingNotes(report, run.loaded);
 }
 
 /** Runs on an existing cluster, or on a temporary one. */
@@ -157,7 +157,7 @@ async function runWatched(
     run.onWarning?.(`${delay} The run may wait that long before its load, and again after it.`);
   }
   if (onPage === undefined || !isPageWanted()) {
-    return withMappingNotes(await execute(options), loaded);
+    return withLoadingNotes(await execute(options), loaded);
   }
   const { startConsole } = await import("@kvorum/console/server");
   await using shown = await startConsole({ cluster, port: null, onMessage });
@@ -173,7 +173,7 @@ async function runWatched(
       },
     });
     scenarios.end(report);
-    return withMappingNotes(report, loaded);
+    return withLoadingNotes(report, loaded);
   } catch (error) {
     scenarios.fail(error);
     throw error;

@@ -79,9 +79,6 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
     if (note !== null) {
       warn(note);
     }
-    for (const warning of loaded.warnings ?? []) {
-      warn(warning);
-    }
     interruption.signal.addEventListener("abort", () => warn(INTERRUPTED));
     const run: ClockedRun = {
       loaded,

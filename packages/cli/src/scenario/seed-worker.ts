@@ -8,7 +8,7 @@ import {
   loadOnTopology,
   reloaded,
   requireMeasurable,
-  withMappingNotes,
+  withLoadingNotes,
   withOverrides,
   withSettings,
 } from "@kvorum/scenario/loading";
@@ -46,7 +46,7 @@ serveTasks(async ({ file, topology, seed, command, overrides, settings }: SeedTa
   if (overrides !== undefined) {
     requireMeasurable(point);
   }
-  return withMappingNotes(await runSeed(point, seed, command), point);
+  return withLoadingNotes(await runSeed(point, seed, command), point);
 }, hasLoadedPackages);
 
 async function runSeed({ scenario, play, topology }: LoadedScenario, seed: number, command: string): Promise<Report> {

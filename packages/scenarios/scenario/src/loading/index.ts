@@ -8,7 +8,7 @@ export {
   shownPath,
   withSettings,
 } from "./load-scenario-file.ts";
-export { loadOnTopology, onTopology, withMappingNotes } from "./on-topology.ts";
+export { loadOnTopology, onTopology, withLoadingNotes } from "./on-topology.ts";
 export { requireCapabilities } from "./require-capabilities.ts";
 export { requireMeasurable, requireMeasurableAtSome } from "./require-measurable.ts";
 export { signalledDatacenters } from "./signalled-datacenters.ts";

@@ -89,9 +89,12 @@ export function onTopology(
   };
 }
 
-/** A report keeps the notes of the mapping, since they limit what its checks show. */
-export function withMappingNotes(report: Report, { mapping }: LoadedScenario): Report {
-  return mapping === undefined ? report : { ...report, warnings: [...mapping.notes, ...(report.warnings ?? [])] };
+/** A report keeps the notes of the mapping and the script's warnings, since they limit what its checks show. */
+export function withLoadingNotes(report: Report, { mapping, warnings = [] }: LoadedScenario): Report {
+  const notes = [...(mapping?.notes ?? []), ...warnings];
+  return mapping === undefined && notes.length === 0
+    ? report
+    : { ...report, warnings: [...notes, ...(report.warnings ?? [])] };
 }
 
 /** The same datacenters at the same distances, so that a scenario runs as it is written. */

@@ -45,9 +45,9 @@ export function describeIgnoredExports(exports: unknown): readonly string[] {
   return [
     ...(advice.length === 0
       ? []
-      : [`the exported options are for k6, and are ignored; in defineScenario, ${advice.join("; ")}`]),
+      : [`The exported options are for k6, and are ignored. In defineScenario, ${advice.join("; ")}.`]),
     ...(handleSummary === undefined
       ? []
-      : ["the exported handleSummary is for k6, and is ignored; read report.json in the --out directory"]),
+      : ["The exported handleSummary is for k6, and is ignored. A program can read report.json instead."]),
   ];
 }
