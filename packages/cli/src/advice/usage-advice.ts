@@ -22,8 +22,10 @@ export interface Usage {
 /** Two edits of a shorter word give other words: `set` from `reset`, `--detach` from `--attach`. */
 const TWO_TYPOS_LETTERS_MIN = 7;
 
-/** A shorter word is one letter from several names, as `cp` is from `up`. */
-const SUGGESTION_LETTERS_MIN = 3;
+/** Replacing a letter of so short a word gives another word: `up` from `cp`. */
+const SHORT_WORD_LETTERS_MAX = 2;
+
+const COMMON_FLAGS: readonly string[] = ["--help", "--version"];
 
 const SCENARIO_FILE = /\.(?:m?[jt]s|ya?ml)$/;
 
@@ -115,19 +117,19 @@ function findCommandAdvice(name: string, names: readonly string[]): string | und
   );
 }
 
-/** Only for a typo, two swapped letters or an abbreviation. */
+/** Suggests every name of which `typed` is a typo, an abbreviation or a longer form, such as --data-dir of --data. */
 function suggestName(typed: string, names: readonly string[]): string | undefined {
   const letters = typed.replace(/^-+/, "").length;
-  if (letters < SUGGESTION_LETTERS_MIN) {
-    return undefined;
-  }
+  const isShort = letters <= SHORT_WORD_LETTERS_MAX;
   const typosMax = letters < TWO_TYPOS_LETTERS_MIN ? 1 : 2;
   const swaps = [...typed].map(
     (letter, i) => `${typed.slice(0, i)}${typed.charAt(i + 1)}${letter}${typed.slice(i + 2)}`,
   );
-  const nearest = names.find((name) => swaps.includes(name)) ?? nearestName(typed, names, typosMax);
-  const longer = names.filter((name) => name.startsWith(typed));
-  const meant = [...new Set([...longer, ...(nearest === undefined ? [] : [nearest])])];
+  const isTypo = (name: string): boolean =>
+    swaps.includes(name) || ((!isShort || name.length > typed.length) && nearestName(typed, [name], typosMax) === name);
+  const meant = names.filter(
+    (name) => isTypo(name) || (!isShort && name.startsWith(typed)) || typed.startsWith(`${name}-`),
+  );
   return meant.length === 0 ? undefined : `did you mean ${meant.join(" or ")}?`;
 }
 
@@ -161,9 +163,7 @@ function findLeadingOptionAdvice({ program, argv }: Usage, flag: string): string
   const start = argv.findIndex((word) => namesIn(program).includes(word));
   if (start === -1) {
     const habit = OPTION_HABITS.find(({ where, typed }) => (where?.startsWith("--") ?? true) && typed.includes(flag));
-    return flag === "-v"
-      ? "did you mean --version?"
-      : (habit?.advice ?? suggestName(flag, [...flagsOf(program), "--help"]));
+    return flag === "-v" ? "did you mean --version?" : (habit?.advice ?? suggestName(flag, COMMON_FLAGS));
   }
   const command = commandsNamed({ program, argv: argv.slice(start) }).at(-1) ?? program;
   if (!hasOption(command, flag)) {
@@ -176,16 +176,12 @@ function findLeadingOptionAdvice({ program, argv }: Usage, flag: string): string
 
 /** Docker's own `up` and `down` would skip kvorum's checks, and act on the user's containers too. */
 function adviseOnOptions(command: Command, flag: string, argv: readonly string[]): string | undefined {
-  const flags = flagsOf(command);
-  const suggestion = suggestName(flag, [...flags, "--help"]);
+  const flags = command.options.flatMap(({ long, hidden }) => (hidden ? [] : (long ?? [])));
+  const suggestion = suggestName(flag, [...flags, ...COMMON_FLAGS]);
   if (["compose logs", "compose ps"].includes(pathOf(command))) {
     return suggestion ?? adviseDocker(argv);
   }
   return suggestion ?? (flags.length === 0 ? undefined : `${pathOf(command)} takes ${flags.join(", ")}`);
-}
-
-function flagsOf({ options }: Command): readonly string[] {
-  return options.flatMap(({ long, hidden }) => (hidden ? [] : (long ?? [])));
 }
 
 function adviseDocker([, ...words]: readonly string[]): string {
