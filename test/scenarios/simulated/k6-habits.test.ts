@@ -42,6 +42,7 @@ test("run: the advice on thresholds is a valid expectation", async () => {
 
 test.for([
   ["options = { thresholds: {} }", true],
+  ["options = { duration: '30s' }", true],
   ["handleSummary = () => ({})", true],
   ["options = { color: 'red' }", false],
 ])("run: the export %s gets a warning: %s", async ([declaration, isWarned]) => {

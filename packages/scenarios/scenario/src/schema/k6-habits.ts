@@ -11,6 +11,7 @@ const OPTION_ADVICE: ReadonlyMap<unknown, string> = new Map([
     "stages",
     'replace duration with phases: [{ name: "quiet", duration: "5s" }, { name: "rush", duration: "10s", load: 5 }], where load multiplies every rate',
   ],
+  ["duration", "duration is a top-level field"],
   ["scenarios", "list them as workloads, which run concurrently"],
   ...["vus", "iterations", "rps", "rate", "executor", "preAllocatedVUs", "maxVUs"].map((name) => [name, RATE] as const),
 ]);
