@@ -1,5 +1,6 @@
 export { environment } from "./environment.ts";
 export { tuneGarbageCollector } from "./garbage-collector.ts";
+export { isPermitted } from "./is-permitted.ts";
 export { LinkedAbortController } from "./linked-abort-controller.ts";
 export { minimalList } from "./minimal-list.ts";
 export { realTime } from "./real-time.ts";

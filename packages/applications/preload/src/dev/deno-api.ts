@@ -33,15 +33,10 @@ export interface DenoApi {
   watchFs(...parameters: unknown[]): { next(): Promise<IteratorResult<{ readonly paths: readonly string[] }>> };
   cron?(name: string, ...rest: unknown[]): Promise<void>;
   readonly test?: { beforeEach?(callback: () => void): void };
-  readonly permissions: { querySync(descriptor: object): { readonly state: string } };
 }
 
 /** Undefined in Node. */
 export const deno: DenoApi | undefined = "deno" in process.versions ? Reflect.get(globalThis, "Deno") : undefined;
-
-export function isPermitted(descriptor: { readonly name: string; host?: string; path?: string }): boolean {
-  return deno === undefined || deno.permissions.querySync(descriptor).state === "granted";
-}
 
 /** Identifies a thread of the application in another run of the same command. */
 export function programName(): string {

@@ -2,7 +2,8 @@
 
 import { pathToFileURL } from "node:url";
 import { replaceProperties } from "@kvorum/host/replace-properties";
-import { type DenoApi, isPermitted, mapArguments } from "./deno-api.ts";
+import { isPermitted } from "@kvorum/runtime";
+import { type DenoApi, mapArguments } from "./deno-api.ts";
 import type { HookParts } from "./hook-parts.ts";
 import { CRON_METHOD, type Header } from "./recording.ts";
 

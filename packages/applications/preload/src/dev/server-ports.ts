@@ -1,6 +1,6 @@
 // Decides where the servers of one copy listen, so that the copies do not collide, and where a port that they named is found.
 import { readFileSync } from "node:fs";
-import { isPermitted } from "./deno-api.ts";
+import { isPermitted } from "@kvorum/runtime";
 import { FRONTEND_TOOLS, type HookConfig, type ListeningMessage, type PortTable } from "./protocol.ts";
 
 const WILDCARDS = ["0.0.0.0", "::", "[::]"];

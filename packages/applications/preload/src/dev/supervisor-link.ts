@@ -3,8 +3,7 @@
 import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { KvorumError } from "@kvorum/base";
-import { realTime } from "@kvorum/runtime";
-import { isPermitted } from "./deno-api.ts";
+import { isPermitted, realTime } from "@kvorum/runtime";
 import { BACKLOG_BYTES_MAX, BATCH_DELAY_MS } from "./limits.ts";
 import type { BroadcastMessage, HookConfig, HookMessage, Store, SupervisorMessage } from "./protocol.ts";
 import type { Recording } from "./recording.ts";

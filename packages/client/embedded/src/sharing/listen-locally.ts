@@ -1,5 +1,6 @@
 // Listens on a local socket that ends with this thread. Others take a refused connection for that end, and an accepted one for its life.
 import type { Server } from "node:net";
+import { isPermitted } from "@kvorum/runtime";
 
 /** By platform: the C library, and the request FIOCLEX of its ioctl. fcntl would need a variadic argument, which Deno cannot pass on macOS. */
 const CLOSE_ON_EXEC: Partial<Record<NodeJS.Platform, readonly [library: string, request: number]>> = {
@@ -21,8 +22,12 @@ export function listenLocally(server: Server, path: string): void {
 function hideFromChildren(descriptor: number | undefined): void {
   const deno = Reflect.get(globalThis as object, "Deno");
   const [name, request] = CLOSE_ON_EXEC[process.platform] ?? [];
-  const isPermitted = deno.permissions.querySync({ name: "ffi" }).state === "granted";
-  if (name === undefined || !isPermitted || descriptor === undefined || descriptor < STANDARD_DESCRIPTORS) {
+  if (
+    name === undefined ||
+    !isPermitted({ name: "ffi" }) ||
+    descriptor === undefined ||
+    descriptor < STANDARD_DESCRIPTORS
+  ) {
     return;
   }
   try {
