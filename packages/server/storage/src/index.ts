@@ -13,6 +13,7 @@ export { lockForSetup } from "./directory/setup-lock.ts";
 export { RESTORING_DIRECTORY, refuseUnfinishedRestore } from "./directory/unfinished-restore.ts";
 export { diskErrorFrom } from "./disk/disk-error.ts";
 export { findFileId } from "./disk/file-id.ts";
+export { writeToFile } from "./disk/write-to-file.ts";
 export { FLUSH_DELAY_MS_MAX, LOCK_WAIT_MS, MEMORY_MARGIN_BYTES, QUICK_FLUSH_MS_MAX } from "./limits.ts";
 export type { StateOrigin } from "./lmdb/state-directories.ts";
 export { checkFlushDelay, FlushDelay } from "./log-file/flush-delay.ts";

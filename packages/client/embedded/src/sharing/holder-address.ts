@@ -3,10 +3,11 @@
 // The socket itself is outside the store: fs.cp() refuses a directory with a socket, and a socket's path has about 100 bytes. Any user
 // may connect to it, or take its name after the holder has ended, so each side proves with a secret that it has read the file.
 import { randomFillSync, timingSafeEqual } from "node:crypto";
-import { chmodSync, readFileSync, readlinkSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, readFileSync, readlinkSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { codeOf } from "@kvorum/base";
-import { findFileId } from "@kvorum/storage";
+import { isPermitted } from "@kvorum/runtime";
+import { findFileId, writeToFile } from "@kvorum/storage";
 import { SHARING_VERSION } from "../limits.ts";
 
 /** Names the sockets of a holder or of a listener. */
@@ -90,7 +91,7 @@ export function writeAddress(directory: string, address: HolderAddress): void {
     removeSocketFiles(previous);
   }
   removeAddress(directory);
-  writeFileSync(addressFileIn(directory), JSON.stringify(address), { flag: "wx", mode: OWNER_MODE });
+  writeToFile(addressFileIn(directory), JSON.stringify(address), { flag: "wx", mode: OWNER_MODE });
 }
 
 /** Makes the file private again after a `chmod -R`. @returns whether other users could read it, on a file system that has modes */
@@ -99,7 +100,11 @@ export function restrictAddress(directory: string): boolean {
   if (process.platform === "win32" || !isExposed()) {
     return false;
   }
-  chmodSync(addressFileIn(directory), OWNER_MODE);
+  try {
+    chmodSync(addressFileIn(directory), OWNER_MODE);
+  } catch {
+    return false; // The mount has fixed modes, or the file is another user's and is replaced next.
+  }
   return !isExposed();
 }
 
@@ -145,8 +150,7 @@ export function readNetworkNamespace(): string {
 
 /** Deno would ask for the permission in the terminal, also in a program that never shares its store. */
 export function mayUseSockets(): boolean {
-  const permissions = "deno" in process.versions ? Reflect.get(globalThis as object, "Deno").permissions : undefined;
-  return ["net", "read", "write"].every((name) => (permissions?.querySync({ name }).state ?? "granted") === "granted");
+  return isPermitted({ name: "net" }) && isPermitted({ name: "read" }) && isPermitted({ name: "write" });
 }
 
 export function isSecret(received: Uint8Array, secret: string): boolean {

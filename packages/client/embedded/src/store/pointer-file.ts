@@ -11,7 +11,6 @@
 //   FILE.kvorum/ID/revision   the two revision lines that FILE may have; they differ while it is being changed
 import { randomBytes } from "node:crypto";
 import {
-  appendFileSync,
   closeSync,
   constants,
   existsSync,
@@ -26,6 +25,7 @@ import {
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { codeOf, KvorumError } from "@kvorum/base";
+import { writeToFile } from "@kvorum/storage";
 import { errorWithRemedy } from "./store-errors.ts";
 
 /** Processes that find the file empty at the same time each append a line. The first line counts. */
@@ -146,12 +146,12 @@ export class PointerFile {
 /** The directory comes first, so that a file without one is never mistaken for a new store. */
 function createPointer(path: string): void {
   mkdirSync(dirname(path), { recursive: true });
-  appendFileSync(path, "");
+  writeToFile(path, "", { flag: "a" });
   const id = randomBytes(8).toString("hex");
   const directory = join(realpathSync(path) + SUFFIX, id);
   mkdirSync(directory, { recursive: true });
   // Overwriting could replace the id of a store that another process already writes to.
-  appendFileSync(path, `kvorum store ${id}\n`, { flush: true });
+  writeToFile(path, `kvorum store ${id}\n`, { flag: "a", flush: true });
   if (readPointer(path)?.id !== id) {
     rmdirSync(directory);
   }

@@ -1,7 +1,8 @@
 // Preallocates disk space for a file by appending zeros.
-import { appendFileSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { PAD_WRITE_BYTES } from "../limits.ts";
 import { isRefusedWrite } from "./disk-error.ts";
+import { writeToFile } from "./write-to-file.ts";
 
 const ZEROS = new Uint8Array(PAD_WRITE_BYTES);
 
@@ -9,7 +10,7 @@ const ZEROS = new Uint8Array(PAD_WRITE_BYTES);
 export function padFile(path: string, wantedBytes: number): number {
   try {
     for (let missing = wantedBytes - sizeOf(path); missing > 0; missing -= ZEROS.length) {
-      appendFileSync(path, ZEROS.subarray(0, missing));
+      writeToFile(path, ZEROS.subarray(0, missing), { flag: "a" });
     }
   } catch (error) {
     if (!isRefusedWrite(error)) {
