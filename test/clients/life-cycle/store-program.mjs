@@ -8,9 +8,9 @@ import { isMainThread, parentPort, Worker, workerData } from "node:worker_thread
 const built = isMainThread ? process.argv[2] : workerData.built;
 const handles = new Map();
 
-async function open({ api, path }) {
+async function open({ api, path, timeoutMs }) {
   const sdk = built && (await import(`${built}/${api === "sdk" ? "index" : "register"}.js`));
-  return await (sdk?.openKv ?? globalThis.Deno.openKv)(path);
+  return await (sdk?.openKv ?? globalThis.Deno.openKv)(path, ...(timeoutMs ? [{ timeoutMs }] : []));
 }
 
 async function read(kv) {

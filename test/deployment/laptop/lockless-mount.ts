@@ -6,11 +6,16 @@ import { join } from "node:path";
 
 /** Shows the files of `source` at `target` until it is disposed. Creates both directories if needed. */
 export function mountWithoutLocks(source: string, target: string): Disposable {
+  return mountMirror(source, target, []);
+}
+
+/** @param options those of bindfs, which can also pass locks on as NFS does, or deny chmod */
+export function mountMirror(source: string, target: string, options: readonly string[]): Disposable {
   mkdirSync(source, { recursive: true });
   mkdirSync(target, { recursive: true });
   // Only root may let other users in.
   const flags = process.getuid?.() === 0 ? [] : ["--no-allow-other"];
-  execFileSync("bindfs", [...flags, source, target], { stdio: "pipe" });
+  execFileSync("bindfs", [...flags, ...options, source, target], { stdio: "pipe" });
   // Lazily, because a failed test may leave files open.
   return { [Symbol.dispose]: () => void execFileSync("fusermount", ["-uz", target]) };
 }

@@ -1,6 +1,6 @@
 // An embedded store that is used from both sides of a mount without locks. The oracle is the writers' tally of acknowledgements.
 import { execFileSync } from "node:child_process";
-import { lstatSync, readdirSync, rmSync, truncateSync } from "node:fs";
+import { lstatSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { mustExist } from "@kvorum/base";
 import { expect } from "vitest";
@@ -16,10 +16,9 @@ export interface Side {
 
 export interface Kernel {
   readonly boot: string;
-  readonly release: string;
 }
 
-export const DOCKER_DESKTOP: Kernel = { boot: "first", release: "6.10.14-linuxkit" };
+export const DOCKER_DESKTOP: Kernel = { boot: "first" };
 export const REFUSAL: Reply = {
   error: { code: "data_locked", message: expect.stringContaining("file locks do not reach") },
 };
@@ -40,7 +39,7 @@ export class MountedStore implements AsyncDisposable {
   addSide(name: "host" | "mount", kernel?: Kernel): Side {
     const preload = join(import.meta.dirname, "other-kernel.cjs");
     const node = kernel
-      ? [`KVORUM_VM_BOOT=${kernel.boot}`, `KVORUM_VM_RELEASE=${kernel.release}`, process.execPath, "--require", preload]
+      ? [`KVORUM_VM_BOOT=${kernel.boot}`, process.execPath, "--require", preload]
       : [process.execPath];
     const program = new StoreProcess("env", ...node, STORE_PROGRAM, BUILT);
     this.#resources.defer(() => program.end("kill"));
@@ -70,13 +69,7 @@ export class MountedStore implements AsyncDisposable {
   async openByRemedy(side: Side, name = "data"): Promise<void> {
     const reply = await this.tryOpen(side, name);
     expect(reply).toEqual(REFUSAL);
-    const advice = /(delete the directory|empty the file) ([^\s;]+)/.exec(reply.error?.message ?? "");
-    const path = mustExist(advice?.[2], "the path in the remedy").replace(side.root, this.source);
-    if (advice?.[1] === "empty the file") {
-      truncateSync(path);
-    } else {
-      rmSync(path, { recursive: true });
-    }
+    this.run(mustExist(reply.error?.message.split(", run: ")[1], "the command").replace(side.root, this.source));
     await this.open(side, name);
   }
 

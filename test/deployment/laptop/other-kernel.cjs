@@ -1,7 +1,6 @@
-// Makes a Node process see the kernel of a VM: the boot id KVORUM_VM_BOOT, the release KVORUM_VM_RELEASE, a container's pid namespace, other inode
+// Makes a Node process see the kernel of a VM: the boot id KVORUM_VM_BOOT, a container's pid namespace, other inode
 // numbers, and a wall clock that is two hours behind.
 const fs = require("node:fs");
-const os = require("node:os");
 
 const INODE_OFFSET = 2 ** 40;
 const CLOCK_OFFSET_MS = -7_200_000;
@@ -21,7 +20,6 @@ for (const name of ["statSync", "fstatSync", "lstatSync"]) {
     return stats;
   };
 }
-os.release = () => process.env.KVORUM_VM_RELEASE;
 const { now } = Date;
 Date.now = () => now() + CLOCK_OFFSET_MS;
 require("node:module").syncBuiltinESMExports();

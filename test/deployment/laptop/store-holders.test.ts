@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { openLogOffline } from "@kvorum/storage";
 import { test as base, expect } from "vitest";
 import { Workplace } from "../../support/kvorum.ts";
-import { findMountObstacle } from "./lockless-mount.ts";
+import { findMountObstacle, mountWithoutLocks } from "./lockless-mount.ts";
 import { DOCKER_DESKTOP, MountedStore, REFUSAL, type Side } from "./mounted-store.ts";
 
 const SIDE_PAIRS = [
@@ -68,20 +68,26 @@ test("a mount without locks: its cached file sizes hide no write of the previous
   }
 });
 
-test("a mount without locks: a store opens after a restart of Docker Desktop's VM", async ({ store }) => {
+test("a mount without locks: a record of 0.10.0 keeps only the other side out after a restart", async ({ store }) => {
   await (await hold(store, store.addSide("mount", DOCKER_DESKTOP))).process.crash();
-  await store.open(store.addSide("mount", { ...DOCKER_DESKTOP, boot: "second" }));
+  // In place, since a new file would pass for a copy.
+  store.run(`cd data/kvorum-holder; sed 's/"machine":null/"machine":"linuxkit"/' * | grep linuxkit > ../../record`);
+  store.run("cat record > data/kvorum-holder/$(ls data/kvorum-holder)");
+  expect(await store.tryOpen(store.addSide("host"))).toEqual(REFUSAL);
+  await store.open(store.addSide("mount", { boot: "second" }));
 });
 
-test("a mount without locks: another machine with the same device number is refused", async ({ store }) => {
-  const release = "6.1.0-amd64";
-  await (await hold(store, store.addSide("mount", { boot: "first", release }))).process.crash();
-  await store.openByRemedy(store.addSide("mount", { boot: "second", release }));
-});
-
-test("a mount without locks: a store on a local disk opens after a reboot", async ({ store }) => {
-  await (await hold(store, store.addSide("host", { boot: "first", release: "6.1.0-amd64" }))).process.crash();
-  await store.open(store.addSide("host"));
+test("a mount without locks: a store of 0.9.0 opens through a new mount after a restart", async ({
+  store,
+  workplace,
+}) => {
+  const holder = await hold(store, store.addSide("mount"));
+  await holder.process.crash();
+  removeRecord(holder);
+  store.run(`sed -i 's/"bootId":"/&earlier-/' data/lock`);
+  const root = join(workplace.directory, "second-mount");
+  using _mount = mountWithoutLocks(store.source, root);
+  await store.open({ ...store.addSide("mount"), root });
 });
 
 test("a mount without locks: a holder whose record was deleted acknowledges no more writes", async ({ store }) => {
@@ -91,17 +97,18 @@ test("a mount without locks: a holder whose record was deleted acknowledges no m
   expect(reply).toMatchObject({ error: { code: "data_mismatch" } });
 });
 
-test("a mount without locks: a torn record and a stray file are replaced, but not a later format", async ({
-  store,
-}) => {
-  const side = await hold(store, store.addSide("host"));
-  await side.process.crash();
-  store.run("cd data/kvorum-holder; truncate -s 9 *; touch .DS_Store");
-  await store.open(side);
-  await side.process.crash();
-  store.run(`sed -i 's/"formatVersion":1/"formatVersion":2/' data/kvorum-holder/*`);
-  await store.openByRemedy(side);
-});
+test.for(["host", "mount"] as const)(
+  "a mount without locks: the %s replaces a torn record and a stray file, but not a later format",
+  async (name, { store }) => {
+    const side = await hold(store, store.addSide(name));
+    await side.process.crash();
+    store.run("cd data/kvorum-holder; truncate -s 9 *; touch .DS_Store");
+    await store.open(side);
+    await side.process.crash();
+    store.run(`sed -i 's/"formatVersion":1/"formatVersion":2/' data/kvorum-holder/*`);
+    await store.openByRemedy(side);
+  },
+);
 
 test.for(SIDE_PAIRS)(
   "a mount without locks: a holder of 0.9.0 on the %s excludes the %s, but not from a copy",

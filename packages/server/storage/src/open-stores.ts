@@ -68,7 +68,8 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
       chosenFlush = flushOnLoop;
     }
     const { flushDelay = new FlushDelay(), flushTimes } = options;
-    let onFlushed = (): void => undefined;
+    // A holder may be paused between its check before a write and the flush. A node sets a check of its own.
+    let onFlushed = directory.assertNotReplaced;
     const onLogFlushed = (listener: () => void): void => {
       onFlushed = listener;
     };
@@ -81,6 +82,7 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
     const onClosing = (): void => {
       flushDelay.remove();
       chosenFlush = flushOnLoop;
+      onFlushed = () => undefined; // An abandoned flush ends after the release.
     };
     const capacity = new DirectoryCapacity(volumeOf(options.directory));
     const log = opened.adopt(

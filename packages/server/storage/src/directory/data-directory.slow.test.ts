@@ -1,6 +1,7 @@
 // Ownership and locking of a data directory, with the stores opened as a node opens them.
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
+import { rmSync } from "node:fs";
 import { cp, mkdir, open, readdir, readFile, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -69,6 +70,14 @@ test("data directory: while this process has it open, it is locked", async () =>
   await stores.close();
   await using reopened = await openLmdbStores({ directory: temporary.path, identity: IDENTITY });
   expect(reopened.log.lastIndex).toBe(1);
+});
+
+test("data directory: an append fails if the holder record was deleted before its flush ended", async () => {
+  await using temporary = await createTemporaryDirectory();
+  await using stores = await openLmdbStores({ directory: temporary.path, identity: IDENTITY, isAlone: true });
+  const appended = stores.log.append({ hardState: undefined, entries: createTestEntries(1, 1, 1) });
+  rmSync(join(temporary.path, "kvorum-holder"), { recursive: true });
+  await expect(appended).rejects.toMatchObject({ code: "disk_failed" });
 });
 
 test("data directory: a state that was rolled back is still incomplete after a clean shutdown", async () => {

@@ -4,7 +4,7 @@
 //   history         the id of the data's history, and whether the cluster is provisional (history-file.ts)
 //   lock            the process that has it open (lock-mark.ts)
 //   kvorum-holder/  excludes the processes that file locks do not reach (holder-record.ts)
-//   log/files/      the log (log-file/); beside it holder/, the lock (kernel-lock.ts) and an embedded store's address, and newest-N (open-log.ts)
+//   log/files/      the log (log-file/); beside it holder/, the locks (kernel-lock.ts) and an embedded store's address, and newest-N (open-log.ts)
 //   state.json …    the state and its checkpoint (state-directories.ts)
 //   ballast         space reserved for a full disk (disk/ballast.ts)
 //   protection-exemption   only in a directory of release 32358b2 (protection-exemption.ts)
@@ -25,7 +25,12 @@ import { isStateIntact } from "../lmdb/scrub.ts";
 import { type DirectoryEnd, findStateFiles, POINTER_FILE, StateDirectories } from "../lmdb/state-directories.ts";
 import { hasLog } from "../log-file/open-log.ts";
 import { checkIdentity, type DataIdentity, readIdentity, writeIdentity } from "./data-identity.ts";
-import { acquireDirectoryLock, type DirectoryLock, refuseHolderBeyondLocks } from "./directory-lock.ts";
+import {
+  acquireDirectoryLock,
+  type DirectoryLock,
+  type DirectoryLockOptions,
+  refuseHolderBeyondLocks,
+} from "./directory-lock.ts";
 
 export interface DataDirectory {
   readonly logDirectory: string;
@@ -38,6 +43,8 @@ export interface DataDirectory {
   /** Names the file that the log is appended to from now on. */
   readonly trackLogFile: (path: string) => void;
   readonly assertHeld: AssertHeld;
+  /** Quicker: throws only if another holder may have replaced this one. */
+  readonly assertNotReplaced: () => void;
   /** Releases the directory as cleanly closed, after the state was flushed. If its files were replaced, it is distrusted. */
   release(): void;
   /** Releases the directory in its original state, if its stores could not be opened or flushed. */
@@ -46,13 +53,9 @@ export interface DataDirectory {
   distrust(): void;
 }
 
-export interface LockOptions {
-  /** How long to wait for another holder to end, in ms. Default: LOCK_WAIT_MS. */
-  readonly waitMs?: number | undefined;
+export interface LockOptions extends DirectoryLockOptions {
   /** A missing directory is not created. */
   readonly mustExist?: boolean;
-  /** The process may end by a signal without closing the directory, as an application does. A node handles its signals. */
-  readonly marksAtExit?: boolean;
   /** Called before any data is read or written. If it throws, the lock is released. */
   readonly onLocked?: (isLockHeld: () => boolean) => void;
 }
@@ -67,7 +70,7 @@ export interface LockOptions {
 export async function openDataDirectory(
   directory: string,
   identity: DataIdentity,
-  { waitMs, mustExist = false, marksAtExit = false, onLocked }: LockOptions = {},
+  { mustExist = false, onLocked, ...lockOptions }: LockOptions = {},
 ): Promise<DataDirectory> {
   try {
     if (!mustExist) {
@@ -82,15 +85,12 @@ export async function openDataDirectory(
       refuseHolderBeyondLocks(directory); // The ballast would be that holder's.
       new Ballast(directory).release(BALLAST_STEP_BYTES);
     }
-    const lock = await acquireDirectoryLock(directory, waitMs);
-    if (marksAtExit) {
-      lock.markAtExit();
-    }
+    const lock = await acquireDirectoryLock(directory, lockOptions);
     try {
       onLocked?.(lock.isHeld);
       return await prepareDirectory(directory, identity, lock);
     } catch (error) {
-      releaseAfter(lock.restoreRecord, lock);
+      releaseAfter(lock.restoreMark, lock);
       throw error;
     }
   } catch (error) {
@@ -130,15 +130,20 @@ async function prepareDirectory(
       written.log = trackFlushedFile(path);
     },
     assertHeld,
+    assertNotReplaced: () => {
+      if (!lock.hasRecord()) {
+        assertHeld();
+      }
+    },
     release: () => releaseAfter(() => (isHeld() ? lock.markClean() : lock.distrust()), lock),
-    releaseUnchanged: () => releaseAfter(lock.restoreRecord, lock),
+    releaseUnchanged: () => releaseAfter(lock.restoreMark, lock),
     distrust: () => releaseAfter(lock.distrust, lock),
   };
 }
 
-function releaseAfter(record: () => void, lock: DirectoryLock): void {
+function releaseAfter(setMark: () => void, lock: DirectoryLock): void {
   try {
-    record();
+    setMark();
   } finally {
     lock.release();
   }

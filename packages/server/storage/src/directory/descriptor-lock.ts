@@ -1,4 +1,4 @@
-// A lock that belongs to one file descriptor of a directory (flock).
+// A lock that belongs to one descriptor of a directory or a file (flock).
 //
 // LMDB's locks belong to the process, which loses them when it closes any descriptor of their file, as a program does that copies its
 // own store. And processes must not race for them: the last one to close an environment destroys its mutexes, and one that is opening it
@@ -20,6 +20,11 @@ const O_EXLOCK = 0x20;
 /** LOCK_EX | LOCK_NB, from sys/file.h. */
 const FLOCK_EXCLUSIVE_NOW = 6;
 
+/** A file is created if needed. NFS grants an exclusive lock only on one that is open for writing. */
+const OPEN_FLAGS = { directory: constants.O_RDONLY, file: constants.O_RDWR | constants.O_CREAT } as const;
+
+type LockedKind = keyof typeof OPEN_FLAGS;
+
 export interface DescriptorLock {
   /** False where the system offers no such lock. */
   readonly isExclusive: boolean;
@@ -28,25 +33,25 @@ export interface DescriptorLock {
 
 interface DenoApi {
   dlopen(name: string, symbols: object): { symbols: { flock(descriptor: number, how: number): number }; close(): void };
-  openSync(path: string): { tryLockSync(isExclusive: boolean): boolean; close(): void };
+  openSync(path: string, options: object): { tryLockSync(isExclusive: boolean): boolean; close(): void };
 }
 
-/** Except on Windows, the directory stays open until the release. @returns null if the lock is held */
-export function tryDescriptorLock(directory: string): DescriptorLock | null {
+/** Except on Windows, the path stays open until the release. @returns null if the lock is held */
+export function tryDescriptorLock(path: string, kind: LockedKind = "directory"): DescriptorLock | null {
   if (process.platform === "win32") {
     return { isExclusive: false, release: () => undefined };
   }
   if ("deno" in process.versions) {
-    return tryInDeno(Reflect.get(globalThis as object, "Deno"), directory);
+    return tryInDeno(Reflect.get(globalThis as object, "Deno"), path, kind);
   }
   if (process.platform === "darwin") {
     try {
-      return lockOn(openSync(directory, constants.O_RDONLY | constants.O_NONBLOCK | O_EXLOCK), true);
+      return lockOn(openSync(path, OPEN_FLAGS[kind] | constants.O_NONBLOCK | O_EXLOCK), true);
     } catch (error) {
-      return codeOf(error) === "EAGAIN" ? null : lockOn(openSync(directory, "r"), false);
+      return codeOf(error) === "EAGAIN" ? null : lockOn(openSync(path, OPEN_FLAGS[kind]), false);
     }
   }
-  const descriptor = openSync(directory, "r");
+  const descriptor = openSync(path, OPEN_FLAGS[kind]);
   const result = runFlock(descriptor);
   if (result === "held") {
     closeSync(descriptor);
@@ -74,20 +79,20 @@ function runFlock(descriptor: number): "taken" | "held" | "unavailable" {
 }
 
 /** Deno's own call is the second choice, because the leak check of `deno test` reports its file. */
-function tryInDeno(deno: DenoApi, directory: string): DescriptorLock | null {
-  const descriptor = openSync(directory, "r");
-  const result = callFlock(deno, directory, descriptor);
+function tryInDeno(deno: DenoApi, path: string, kind: LockedKind): DescriptorLock | null {
+  const descriptor = openSync(path, OPEN_FLAGS[kind]);
+  const result = callFlock(deno, path, descriptor);
   if (result === "taken") {
     return lockOn(descriptor, true);
   }
   closeSync(descriptor);
-  const file = deno.openSync(directory);
+  const file = deno.openSync(path, { read: true, write: kind === "file" });
   let isFree: boolean;
   try {
     isFree = file.tryLockSync(true);
   } catch {
     file.close(); // This Deno or this file system has no such locks.
-    return lockOn(openSync(directory, "r"), false);
+    return lockOn(openSync(path, OPEN_FLAGS[kind]), false);
   }
   if (isFree && result === "unavailable") {
     return { isExclusive: true, release: () => file.close() };
@@ -96,10 +101,10 @@ function tryInDeno(deno: DenoApi, directory: string): DescriptorLock | null {
   return null;
 }
 
-function callFlock(deno: DenoApi, directory: string, descriptor: number): "taken" | "failed" | "unavailable" {
+function callFlock(deno: DenoApi, path: string, descriptor: number): "taken" | "failed" | "unavailable" {
   try {
     // In earlier versions of Deno the number is not the kernel's.
-    if (findFileId(`/proc/self/fd/${descriptor}`) !== findFileId(directory)) {
+    if (findFileId(`/proc/self/fd/${descriptor}`) !== findFileId(path)) {
       return "unavailable";
     }
     const library = deno.dlopen("libc.so.6", { flock: { parameters: ["i32", "i32"], result: "i32" } });

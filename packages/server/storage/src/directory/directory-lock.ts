@@ -1,8 +1,14 @@
-// One process per data directory. The kernel lock (kernel-lock.ts) excludes the processes that it reaches, and the holder record
-// (holder-record.ts) all others. The file `lock` (lock-mark.ts) tells the next holder how this one ended.
+// One process per data directory.
+//
+//   mechanism                          whom it excludes                                   who removes it
+//   kernel lock (kernel-lock.ts)       processes on the same side of a mount              the kernel, when its process ends
+//   holder record (holder-record.ts)   processes on the other side of a mount             its holder, the next on its side, or the user
+//   mark (lock-mark.ts)                only beside a holder of an early release           its holder, at a clean shutdown
+//
+// The mark's main job is to tell the next holder how this one ended.
 import { existsSync, readdirSync } from "node:fs";
-import { join } from "node:path";
-import { KvorumError } from "@kvorum/base";
+import { join, resolve } from "node:path";
+import { KvorumError, shellWord } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
 import { findFileId } from "../disk/file-id.ts";
 import { isRunning, NO_PROCESS, ownProcessIdentity, type ProcessIdentity } from "../disk/process-identity.ts";
@@ -21,15 +27,22 @@ export interface DirectoryLock {
    * holder, so nothing is recorded any more. Also false once the holder record was deleted, which admits another holder.
    */
   isHeld(): boolean;
-  /** Lets an opener that file locks do not reach learn of the end of this process. */
-  markAtExit(): void;
+  /** The part of `isHeld` that another holder can end. */
+  hasRecord(): boolean;
   /** Records a clean shutdown. Precondition: the state is flushed and will not change. */
   markClean(): void;
-  /** Restores the original record, so that an unclean shutdown is still detected. */
-  restoreRecord(): void;
+  /** Restores the original mark, so that an unclean shutdown is still detected. */
+  restoreMark(): void;
   /** Records an unknown boot, so that the next holder does not trust unflushed data. */
   distrust(): void;
   release(): void;
+}
+
+export interface DirectoryLockOptions {
+  /** How long to wait for another holder to end, in ms. Default: LOCK_WAIT_MS. */
+  readonly waitMs?: number | undefined;
+  /** The process may end by a signal without closing the directory, as an application does. A node handles its signals. */
+  readonly marksAtExit?: boolean | undefined;
 }
 
 interface Locks {
@@ -37,11 +50,14 @@ interface Locks {
   readonly holder: HolderRecord;
 }
 
-/** Waits up to `waitMs` for the holder to end. @throws KvorumError data_locked */
-export async function acquireDirectoryLock(directory: string, waitMs = LOCK_WAIT_MS): Promise<DirectoryLock> {
+/** @throws KvorumError data_locked */
+export async function acquireDirectoryLock(
+  directory: string,
+  options: DirectoryLockOptions = {},
+): Promise<DirectoryLock> {
   const path = join(directory, "lock");
   const scope = readLockScope(directory);
-  const { lock, holder } = await waitForLocks(directory, scope, waitMs);
+  const { lock, holder } = await waitForLocks(directory, scope, options);
   const release = (): void => {
     try {
       if (lock.isHeld()) {
@@ -52,7 +68,7 @@ export async function acquireDirectoryLock(directory: string, waitMs = LOCK_WAIT
       holder.stopWatcher();
     }
   };
-  const record = (mark: LockMark | undefined): void => {
+  const setMark = (mark: LockMark | undefined): void => {
     if (lock.isHeld()) {
       writeMark(path, mark);
     }
@@ -63,7 +79,7 @@ export async function acquireDirectoryLock(directory: string, waitMs = LOCK_WAIT
       refreshAttributes(directory);
     }
     abandonedBy = readMark(path);
-    record({
+    setMark({
       ...ownProcessIdentity(),
       hasKernelLock: true,
       canShare: true,
@@ -77,10 +93,10 @@ export async function acquireDirectoryLock(directory: string, waitMs = LOCK_WAIT
   return {
     abandonedBy,
     isHeld: () => lock.isHeld() && holder.isInPlace(),
-    markAtExit: () => holder.markAtExit(),
-    markClean: () => record(undefined),
-    restoreRecord: () => record(abandonedBy),
-    distrust: () => record({ pid: NO_PROCESS, startTicks: null, bootId: null }),
+    hasRecord: () => holder.isInPlace(),
+    markClean: () => setMark(undefined),
+    restoreMark: () => setMark(abandonedBy),
+    distrust: () => setMark({ pid: NO_PROCESS, startTicks: null, bootId: null }),
     release,
   };
 }
@@ -110,14 +126,18 @@ export function refuseHolderBeyondLocks(directory: string): void {
   }
 }
 
-async function waitForLocks(directory: string, scope: LockScope, waitMs: number): Promise<Locks> {
+async function waitForLocks(
+  directory: string,
+  scope: LockScope,
+  { waitMs = LOCK_WAIT_MS, marksAtExit = false }: DirectoryLockOptions,
+): Promise<Locks> {
   const deadlineMs = realTime.nowMs() + waitMs;
   const path = join(directory, "lock");
   for (;;) {
     const mark = readMark(path);
     const refusal = findRefusal(directory, scope);
     const isHeld = refusal !== undefined || (mark !== undefined && isCertainlyHeld(directory, mark));
-    const locks = isHeld ? null : await tryLocks(directory, scope);
+    const locks = isHeld ? null : await tryLocks(directory, scope, marksAtExit);
     if (locks !== null) {
       return locks;
     }
@@ -125,41 +145,42 @@ async function waitForLocks(directory: string, scope: LockScope, waitMs: number)
       // Read again: a contender may have won in the meantime.
       throw refusal ?? lockedBy(path, readMark(path));
     }
-    await new Promise((resolve) => realTime.setTimeout(resolve, LOCK_POLL_INTERVAL_MS));
+    await new Promise((end) => realTime.setTimeout(end, LOCK_POLL_INTERVAL_MS));
   }
 }
 
-async function tryLocks(directory: string, scope: LockScope): Promise<Locks | null> {
-  const holder = new HolderRecord(directory, scope);
+async function tryLocks(directory: string, scope: LockScope, marksAtExit: boolean): Promise<Locks | null> {
+  const holder = new HolderRecord(directory, scope, marksAtExit);
   let lock: KernelLock | null = null;
   let locks: Locks | null = null;
   try {
-    lock = await tryKernelLock(directory, () => holder.tryBeforeLock());
+    lock = await tryKernelLock(directory, { isShared: !scope.isLocal, mayContinue: () => holder.tryBeforeLock() });
     locks = lock !== null && holder.tryUnderLock() ? { lock, holder } : null;
     return locks;
   } finally {
     if (locks === null) {
       holder.remove();
       lock?.release();
+      holder.stopWatcher();
     }
   }
 }
 
 function findRefusal(directory: string, scope: LockScope): KvorumError | undefined {
-  const path = join(directory, "lock");
+  const path = resolve(directory, "lock");
   const mark = readMark(path);
   // Deleting the mark would pass for a clean shutdown.
   return mark !== undefined && isMarkBeyondLocks(path, mark, scope)
     ? beyondLocks(directory, {
         holder: `process ${mark.pid} of kvorum 0.9.0 or earlier`,
-        override: `empty the file ${path}`,
+        command: process.platform === "win32" ? `cmd /c copy /y nul "${path}"` : `cp /dev/null ${shellWord(path)}`,
       })
     : findRecordRefusal(directory, scope);
 }
 
 /**
  * The kernel lock decides if the mark was written for another directory, or has no start time, so that its pid may have
- * been reused. A process of 32358b2 holds no kernel lock.
+ * been reused. A process of 0.0.1 holds no kernel lock.
  */
 function isCertainlyHeld(directory: string, mark: LockMark): boolean {
   const isCopy = mark.directoryId !== undefined && mark.directoryId !== findFileId(directory);
@@ -188,8 +209,8 @@ function lockedBy(path: string, mark: LockMark | undefined): KvorumError {
         details: { pid: mark.pid, ...release },
         remedy: "stop that process, or use another directory",
       })
-    : new KvorumError("data_locked", `${path} is held by a process of another container`, {
+    : new KvorumError("data_locked", `${path} is held by a process of another container or machine`, {
         details: release,
-        remedy: "stop that container, or use another directory",
+        remedy: "stop that process, or use another directory",
       });
 }

@@ -1,10 +1,11 @@
-// Excludes the processes that file locks do not reach (lock-scope.ts), such as those on the other side of a Docker Desktop mount.
+// Excludes the processes on the other side of a mount (lock-scope.ts), such as Docker Desktop's, which file locks do not reach.
 //
 // The holder has one file with a random name in kvorum-holder/. It renames a prepared directory to that name, which the file system
 // refuses unless the name is free or the directory is empty. A stale record is deleted by its own name. So neither a race nor an
 // outdated cache can make two holders.
 //
-// A record is deleted only on proof that its process does not have these files open. Silence is no proof: a paused process resumes.
+// A record of the other side is deleted only on proof that its process does not have these files open. Silence is no proof: a paused
+// process resumes. A record of the same side is replaced by the process that has the lock, and its holder then acknowledges nothing more.
 import { randomFillSync } from "node:crypto";
 import {
   closeSync,
@@ -18,10 +19,10 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, join } from "node:path";
-import { codeOf, KvorumError, mustExist } from "@kvorum/base";
+import { dirname, join, resolve } from "node:path";
+import { codeOf, KvorumError, shellWord } from "@kvorum/base";
 import { hasCertainlyExited, isThisBoot, type NamespacedProcess, readPidNamespace } from "@kvorum/runtime/platform";
-import { findFileId } from "../disk/file-id.ts";
+import { isCertainlyMissing } from "../disk/file-id.ts";
 import { type FileOrigin, isCertainlyCopy, postdateFile, readFileOrigin } from "../disk/file-origin.ts";
 import { ENDED_MARK, watchExit } from "./exit-watcher.ts";
 import { doesLockDecide, type LockScope } from "./lock-scope.ts";
@@ -34,7 +35,8 @@ const TAKEN_CODES: readonly unknown[] = ["ENOTEMPTY", "EEXIST", ...(process.plat
 
 interface Holder extends NamespacedProcess, LockScope, FileOrigin {
   readonly formatVersion: typeof FORMAT_VERSION;
-  readonly platform: string;
+  /** 0.10.0 shares stores with this release, and refuses another format. Only that release compares machines. */
+  readonly machine: string | null;
 }
 
 interface FoundRecord {
@@ -47,10 +49,13 @@ interface FoundRecord {
 export class HolderRecord {
   readonly #directory: string;
   readonly #scope: LockScope;
+  readonly #marksAtExit: boolean;
   #path: string | undefined;
   #stopWatcher: (() => void) | undefined;
 
-  constructor(directory: string, scope: LockScope) {
+  /** @param marksAtExit lets the other side learn of the end of this process */
+  constructor(directory: string, scope: LockScope, marksAtExit: boolean) {
+    this.#marksAtExit = marksAtExit;
     this.#directory = directory;
     this.#scope = scope;
   }
@@ -70,11 +75,6 @@ export class HolderRecord {
     return this.#mayReplace(found) && this.#tryReplace(found);
   }
 
-  /** Precondition: the record is in place. */
-  markAtExit(): void {
-    this.#stopWatcher = watchExit(mustExist(this.#path, "the record"));
-  }
-
   /** Idempotent. Call it once this thread has closed the files. */
   stopWatcher(): void {
     this.#stopWatcher?.();
@@ -82,8 +82,9 @@ export class HolderRecord {
   }
 
   isInPlace(): boolean {
-    // The first call is faster, but takes any error for a missing file.
-    return this.#path !== undefined && (existsSync(this.#path) || findFileId(this.#path) !== undefined);
+    const path = this.#path;
+    // existsSync is faster, but takes any error for a missing file, and may answer from a shared mount's cache.
+    return path !== undefined && ((this.#scope.isLocal && existsSync(path)) || !isCertainlyMissing(path));
   }
 
   /** Idempotent. Never throws: a record that stays is like that of a killed process. */
@@ -112,6 +113,9 @@ export class HolderRecord {
     // Not from randomBytes, which a seeded run replaces.
     const name = randomFillSync(Buffer.alloc(16)).toString("hex");
     const prepared = `${target}.${name}`;
+    // Before the record appears, so that no kill leaves a record without a watcher.
+    this.stopWatcher();
+    this.#stopWatcher = this.#marksAtExit ? watchExit(join(target, name), this.#scope) : undefined;
     mkdirSync(prepared);
     try {
       writeRecord(join(prepared, name), this.#scope);
@@ -134,27 +138,28 @@ export function findRecordRefusal(directory: string, scope: LockScope): KvorumEr
   if (holder === undefined) {
     return undefined;
   }
+  const path = resolve(directory, RECORD_DIRECTORY);
   return beyondLocks(directory, {
     holder:
       typeof holder === "object"
         ? `process ${holder.pid} on ${holder.platform}`
         : "a process whose record is unreadable",
-    override: `delete the directory ${join(directory, RECORD_DIRECTORY)}`,
+    command: process.platform === "win32" ? `cmd /c rmdir /s /q "${path}"` : `rm -r ${shellWord(path)}`,
   });
 }
 
 /** The details have no `pid`, which may be another process's here. */
 export function beyondLocks(
   directory: string,
-  { holder, override }: { readonly holder: string; readonly override: string },
+  { holder, command }: { readonly holder: string; readonly command: string },
 ): KvorumError {
-  const cause = "file locks do not reach it from here, as across a Docker Desktop bind mount, WSL's /mnt/c or NFS";
+  const cause = "file locks do not reach it from here, as across a Docker Desktop bind mount or WSL's /mnt/c";
   return new KvorumError(
     "data_locked",
     `cannot open ${directory}: ${holder} opened it and may still be running, and ${cause}`,
     {
       details: { isBeyondLocks: true },
-      remedy: `run this where that process runs, or close the store there; only if that process has ended or this is a copy, ${override}`,
+      remedy: `run this where that process runs, or close the store there; only if that process has ended or this is a copy, run: ${command}`,
     },
   );
 }
@@ -162,8 +167,7 @@ export function beyondLocks(
 function isStaleIfUnlocked(record: FoundRecord, own: LockScope): boolean {
   const { path, holder } = record;
   if (typeof holder === "string") {
-    // The cache of a shared file system may show a part of a file.
-    return holder === "ended" || holder === "stray" || (holder === "torn" && own.isLocal);
+    return holder !== "other format";
   }
   return (
     doesLockDecide({ holder, own }) || isCertainlyCopy({ path, isLocal: own.isLocal }, holder) || hasExited(record)
@@ -178,9 +182,16 @@ function writeRecord(path: string, scope: LockScope): void {
   const descriptor = openSync(path, "wx");
   let holder: Holder;
   try {
-    const { pid, platform } = process;
+    const { pid } = process;
     const origin = readFileOrigin(descriptor, { path, isLocal: scope.isLocal });
-    holder = { formatVersion: FORMAT_VERSION, pid, platform, pidNamespace: readPidNamespace(), ...scope, ...origin };
+    holder = {
+      formatVersion: FORMAT_VERSION,
+      pid,
+      pidNamespace: readPidNamespace(),
+      machine: null,
+      ...scope,
+      ...origin,
+    };
     writeFileSync(descriptor, JSON.stringify(holder));
   } finally {
     closeSync(descriptor);

@@ -26,13 +26,17 @@ export interface KernelLock {
   release(): void;
 }
 
-/**
- * @param mayContinue called before LMDB is opened, which overwrites the reader table of a holder that its locks do not reach
- * @returns null if another process or thread holds it
- */
+export interface KernelLockOptions {
+  /** The directory is on a shared mount, whose other clients must be excluded too. */
+  readonly isShared?: boolean;
+  /** Called before LMDB is opened, which overwrites the reader table of a holder that its locks do not reach. */
+  readonly mayContinue?: () => boolean;
+}
+
+/** @returns null if another process or thread holds it */
 export async function tryKernelLock(
   dataDirectory: string,
-  mayContinue = (): boolean => true,
+  { isShared = false, mayContinue = (): boolean => true }: KernelLockOptions = {},
 ): Promise<KernelLock | null> {
   const directory = lockDirectoryIn(dataDirectory);
   // One level at a time, so that a data directory that was just deleted is not created again.
@@ -43,11 +47,15 @@ export async function tryKernelLock(
   if (descriptorLock === null) {
     return null;
   }
+  let shareLock: DescriptorLock | null | undefined;
   let environment: BinaryDatabase | null = null;
   try {
-    environment = mayContinue() ? await becomeOnlyReader(directory) : null;
+    // NFS, SMB and CephFS pass the lock of a writable file to their server, but not that of a directory.
+    shareLock = isShared ? tryDescriptorLock(join(directory, "share-lock"), "file") : undefined;
+    environment = shareLock !== null && mayContinue() ? await becomeOnlyReader(directory) : null;
   } finally {
     if (environment === null) {
+      shareLock?.release();
       descriptorLock.release();
     }
   }
@@ -62,6 +70,7 @@ export async function tryKernelLock(
       if (environment !== null) {
         void closeEnvironment(environment);
         environment = null;
+        shareLock?.release();
         descriptorLock.release();
       }
     },
@@ -145,8 +154,10 @@ async function openAnew(directory: string): Promise<BinaryDatabase> {
     if (KvorumError.from(error).code !== "data_corrupt") {
       throw error;
     }
-    await rm(directory, { recursive: true });
-    await mkdir(directory);
+    // Not the whole directory, where this process may have locked a file.
+    await Promise.all(
+      ["data.mdb", "lock.mdb"].map((name) => rm(join(directory, name), { force: true, recursive: true })),
+    );
     return openEnvironment({ directory, noSync: true });
   }
 }

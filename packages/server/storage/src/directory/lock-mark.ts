@@ -6,13 +6,10 @@ import { codeOf } from "@kvorum/base";
 import { hasCertainlyExited, isBootTime, isThisBoot } from "@kvorum/runtime/platform";
 import { findFileId } from "../disk/file-id.ts";
 import { NO_PROCESS, type ProcessIdentity } from "../disk/process-identity.ts";
-import type { LockScope } from "./lock-scope.ts";
-
-/** The bits of a Linux device's major number. It is 0 for every shared file system, and for some local ones. */
-const MAJOR_BITS = 0xfff00;
+import { isBlockDevice, type LockScope } from "./lock-scope.ts";
 
 export interface LockMark extends ProcessIdentity {
-  /** The directory that the process locked, since the file is copied with it. Absent in the marks of 2dd0e12 and earlier. */
+  /** The directory that the process locked, since the file is copied with it. Absent in the marks of 0.3.0 and earlier. */
   readonly directoryId?: string | undefined;
   /** Absent in the marks of 0.8.0 and earlier, whose embedded stores serve no other process. */
   readonly canShare?: true;
@@ -22,7 +19,7 @@ export interface LockMark extends ProcessIdentity {
 
 /**
  * Whether a release without holder records may have the directory open beyond the reach of locks. Its mark does not name its file
- * system, and its stores must still open after a power failure. So this needs evidence of the same files under another mount.
+ * system, and its stores must still open after a power failure. So this needs evidence of the same files on the other side of a mount.
  */
 export function isMarkBeyondLocks(path: string, mark: LockMark, own: LockScope): boolean {
   const [device, inode] = mark.directoryId?.split("-") ?? [];
@@ -30,16 +27,15 @@ export function isMarkBeyondLocks(path: string, mark: LockMark, own: LockScope):
     return false;
   }
   const isOtherSystem = isBootTime(mark.bootId) !== isBootTime(own.bootId);
-  const isOtherMount =
-    !own.isLocal || (process.platform === "linux" ? hasMajor(own.device) && !hasMajor(device) : isOtherSystem);
+  const isMarkShared =
+    process.platform === "linux" ? isBlockDevice(own.device) && !isBlockDevice(device) : isOtherSystem;
+  const isOtherSide = own.isLocal ? isMarkShared : isOtherSystem || isBlockDevice(device);
   // Another system may have other inode numbers. A copy that preserves times has a later status change.
   const stats = statSync(path, { throwIfNoEntry: false });
   const isSameFile =
     findFileId(dirname(path)) === `${own.device}-${inode}` ||
     (isOtherSystem && stats !== undefined && stats.ctimeMs <= stats.mtimeMs);
-  return (
-    isOtherMount && isSameFile && !(isThisBoot(mark.bootId) && hasCertainlyExited({ ...mark, pidNamespace: null }))
-  );
+  return isOtherSide && isSameFile && !(isThisBoot(mark.bootId) && hasCertainlyExited({ ...mark, pidNamespace: null }));
 }
 
 export function writeMark(path: string, mark: LockMark | undefined): void {
@@ -85,8 +81,4 @@ function isMark(fields: unknown): fields is LockMark {
     (fields.bootId === null || typeof fields.bootId === "string") &&
     (!("directoryId" in fields) || typeof fields.directoryId === "string")
   );
-}
-
-function hasMajor(device: string): boolean {
-  return (Number(device) & MAJOR_BITS) !== 0;
 }

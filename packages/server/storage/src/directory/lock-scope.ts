@@ -1,13 +1,11 @@
-// Which processes a file lock reaches: those that use the same device through the same kernel.
+// Which side of a mount a process is on.
 //
-// A local file system is mounted by one kernel at a time. Any other one shows files that are also used elsewhere: by the host of a
-// VM, by other clients of a server, or below a FUSE mount. Some pass locks on, but nothing tells whether they do.
-import { createHash } from "node:crypto";
-import { readFileSync, realpathSync, statfsSync, statSync } from "node:fs";
-import { hostname, release } from "node:os";
-import { INITIAL_PID_NAMESPACE, isBootTime, isThisBoot, readBootId, readPidNamespace } from "@kvorum/runtime/platform";
+// The host of a virtual machine has the files on a local disk, and the virtual machine sees them through a shared mount, which passes no
+// locks between the two. A restarted or replaced server sees the files as its predecessor did, so a lock decides there, as in SQLite and etcd.
+import { realpathSync, statfsSync, statSync } from "node:fs";
+import { isThisBoot, readBootId } from "@kvorum/runtime/platform";
 
-/** The types of statfs(2) on Linux. One that is missing here is treated as shared, which is the safe mistake. */
+/** The types of statfs(2) on Linux. Some of them have no block device. */
 const LOCAL_TYPES = Object.values({
   bcachefs: 0xca451a4e,
   btrfs: 0x9123683e,
@@ -25,46 +23,44 @@ const LOCAL_TYPES = Object.values({
   xfs: 0x58465342,
   zfs: 0x2fc12fc1,
 });
-/** The types through which a VM sees the directories of its own host. FUSE includes virtiofs. */
-const HOST_SHARE_TYPES = Object.values({ fakeowner: 0x6a656a63, fuse: 0x65735546, plan9: 0x01021997 });
-/** The kernels of Docker Desktop, WSL 2 and OrbStack. Each runs one VM for its user. */
-const DESKTOP_VM = /linuxkit|microsoft-standard|orbstack/;
+/** The bits of a Linux device's major number. It is 0 for every shared file system, and for some local ones. */
+const MAJOR_BITS = 0xfff00;
 
 export interface LockScope {
+  readonly platform: string;
   readonly bootId: string | null;
   readonly device: string;
   readonly isLocal: boolean;
-  /** The same in each boot. Null if it is unknown, and on a local file system, which needs none. */
-  readonly machine: string | null;
 }
 
 export function readLockScope(directory: string): LockScope {
-  const type = findType(directory);
-  const isLocal = isOnLocalDisk(directory, type);
   const device = String(statSync(directory, { bigint: true }).dev);
-  return { bootId: readBootId(), device, isLocal, machine: isLocal ? null : findMachine(type) };
+  return { platform: process.platform, bootId: readBootId(), device, isLocal: isOnLocalDisk(directory, device) };
 }
 
-/** Whether a free lock proves that the holder has released these files: either it shares the lock, or its kernel no longer has them. */
+/** Whether a free lock counts as proof that the holder has released these files. */
 export function doesLockDecide({ holder, own }: { readonly holder: LockScope; readonly own: LockScope }): boolean {
-  if (holder.isLocal && own.isLocal) {
-    return true;
-  }
-  const isSameDevice = holder.device === own.device;
-  if (isThisBoot(holder.bootId)) {
-    return isSameDevice;
-  }
-  // Without access to /proc, as in Deno with few permissions, one boot of Linux may look like two.
-  const mayBeThisBoot = process.platform === "linux" && [holder.bootId, own.bootId].some(isBootTime);
-  return own.machine !== null && holder.machine === own.machine && (isSameDevice || !mayBeThisBoot);
+  // 0.10.0 recorded every disk as shared if it had no permission for statfs.
+  const isHolderLocal = holder.isLocal || (holder.platform === "linux" && isBlockDevice(holder.device));
+  return isHolderLocal === own.isLocal || (isThisBoot(holder.bootId) && holder.device === own.device);
 }
 
-function isOnLocalDisk(directory: string, type: number | undefined): boolean {
+/** @param device a device number of Linux */
+export function isBlockDevice(device: string): boolean {
+  return (Number(device) & MAJOR_BITS) !== 0;
+}
+
+function isOnLocalDisk(directory: string, device: string): boolean {
   if (process.platform === "win32") {
     return !isNetworkPath(directory);
   }
-  // macOS numbers its types as it loads them, so only that of its system volume is known.
-  return type !== undefined && (process.platform === "linux" ? LOCAL_TYPES.includes(type) : type === findType("/"));
+  if (process.platform === "linux") {
+    return isBlockDevice(device) || LOCAL_TYPES.includes(findType(directory) ?? 0);
+  }
+  // macOS numbers its types as it loads them, so only that of its system volume is known. Without the permission to ask,
+  // the Mac counts as local, which keeps its containers out.
+  const systemType = findType("/");
+  return systemType === undefined || findType(directory) === systemType;
 }
 
 function isNetworkPath(directory: string): boolean {
@@ -82,20 +78,5 @@ function findType(path: string): number | undefined {
     return statfsSync(path).type >>> 0;
   } catch {
     return undefined;
-  }
-}
-
-function findMachine(type: number | undefined): string | null {
-  try {
-    if (process.platform !== "linux") {
-      return hostname();
-    }
-    const vm = type !== undefined && HOST_SHARE_TYPES.includes(type) ? DESKTOP_VM.exec(release())?.[0] : undefined;
-    // A container has the id of its image. The hash is what machine-id(5) asks for, and the name tells cloned machines apart.
-    const id =
-      readPidNamespace() === INITIAL_PID_NAMESPACE && !vm ? readFileSync("/etc/machine-id", "utf8").trim() : "";
-    return vm ?? (id === "" ? null : createHash("sha256").update(`kvorum ${id} ${hostname()}`).digest("hex"));
-  } catch {
-    return null;
   }
 }

@@ -1,5 +1,5 @@
 // Tells whether a path still leads to the file that was opened through it.
-import { type Stats, statSync } from "node:fs";
+import { closeSync, openSync, type Stats, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { codeOf } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
@@ -14,6 +14,19 @@ const MISSING_CODES: readonly unknown[] = ["ENOENT", "ENOTDIR", "ESTALE"];
 export function findFileId(path: string): string | undefined {
   const stats = unlessMissing(() => statSync(path, { bigint: true }));
   return stats && `${stats.dev}-${stats.ino}`;
+}
+
+/**
+ * A shared file system asks its server for an open, while it may answer a stat from its cache.
+ * A lack of descriptors or permissions says nothing about the file.
+ */
+export function isCertainlyMissing(path: string): boolean {
+  try {
+    closeSync(openSync(path, "r"));
+    return false;
+  } catch (error) {
+    return MISSING_CODES.includes(codeOf(error));
+  }
 }
 
 /** The returned function is false once the file that is at `path` now was deleted, moved or replaced. */

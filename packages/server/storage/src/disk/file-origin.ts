@@ -4,6 +4,7 @@
 // change, and most shared file systems have no creation time. All times are the file system's, never those of a process.
 import { fstatSync, statSync, utimesSync } from "node:fs";
 import { dirname, resolve } from "node:path";
+import { isPermitted } from "@kvorum/runtime";
 import { COARSE_FILE_TIME_MS, FILE_TIME_MS, RESERVED_INODE_MAX } from "../limits.ts";
 
 export interface FileOrigin {
@@ -51,6 +52,7 @@ function listAncestors(file: string): readonly string[] {
   const inodes: string[] = [];
   try {
     const { dev } = statSync(file, { bigint: true });
+    const mayRead = (path: string): boolean => isPermitted({ name: "read", path });
     for (let path = dirname(resolve(file)); path !== dirname(path) && mayRead(path); path = dirname(path)) {
       const stats = statSync(path, { bigint: true });
       if (stats.dev === dev && stats.ino > RESERVED_INODE_MAX) {
@@ -61,10 +63,4 @@ function listAncestors(file: string): readonly string[] {
     // This process may not look further up.
   }
   return inodes;
-}
-
-/** Deno would ask for the permission in the terminal. */
-function mayRead(path: string): boolean {
-  const permissions = "deno" in process.versions ? Reflect.get(globalThis as object, "Deno").permissions : undefined;
-  return (permissions?.querySync({ name: "read", path }).state ?? "granted") === "granted";
 }
