@@ -124,29 +124,68 @@ test.each(["close", "closeAfterCalls"] as const)("%s: abandons a running job at 
 });
 
 test.each(["client", "session"])(
-  "closeGracefully: handlers of the %s that await it continue at once and are acknowledged, while other callers wait",
+  "closeGracefully: handlers of the %s that await it continue at the deadline and are acknowledged, while other callers wait",
   async (owner) => {
     const { kv, other, close } = openSlowKv();
-    const waitedMs: number[] = [];
-    await other.atomic().enqueue(0).enqueue(1_000).enqueue(2_000).commit();
+    const continuedAtMs: number[] = [];
+    await other.atomic().enqueue(100).enqueue(1_000).enqueue(2_000).commit();
+    const startMs = Date.now();
     void (owner === "client" ? kv : kv.session()).listenQueue(async (delayMs: number) => {
-      if (delayMs > 0) {
-        await pause(delayMs, new AbortController().signal);
-        await kv.get(["a"]);
-      }
-      const startMs = Date.now();
+      await pause(delayMs, new AbortController().signal);
       await kv.closeGracefully();
-      waitedMs.push(Date.now() - startMs);
+      continuedAtMs.push(Date.now() - startMs);
+      await kv.closeGracefully();
+      await kv.set(["done", delayMs], true);
     });
     await vi.advanceTimersByTimeAsync(500);
-    const closed = kv.closeGracefully().then(() => waitedMs.length);
-    await vi.advanceTimersByTimeAsync(3_000);
-    expect(waitedMs).toEqual([0, 0, 0]);
+    const closed = kv.closeGracefully().then(() => continuedAtMs.length);
+    await vi.advanceTimersByTimeAsync(6_000);
+    expect(continuedAtMs).toEqual([5_200, 5_200, 5_200]);
     expect(await closed).toBe(3);
     expect(close).toHaveBeenCalledOnce();
+    expect(await Array.fromAsync(other.list({ prefix: ["done"] }))).toHaveLength(3);
     expect(await messagesLeftFor(other)).toEqual([]);
   },
 );
+
+test.each([
+  { jobsMs: [2_000], result: "resolved after 1" },
+  { jobsMs: [1_000, 2_000, 3_000], result: "resolved after 3" },
+  { jobsMs: [2_000, 60_000], result: "deadline_exceeded after 1" },
+  { jobsMs: [60_000, 60_000], result: "deadline_exceeded after 0" },
+])("closeGracefully: a timer of a running handler waits for the jobs of $jobsMs ms", async ({ jobsMs, result }) => {
+  const { kv, other } = openSlowKv();
+  let [started, finished, seen] = [0, 0, ""];
+  const note = (how: string) => {
+    seen = `${how} after ${finished}`;
+  };
+  const shutDown = () =>
+    kv.closeGracefully().then(
+      () => note("resolved"),
+      ({ code }) => note(code),
+    );
+  await jobsMs.reduce((write, jobMs) => write.enqueue(jobMs), other.atomic()).commit();
+  void kv.listenQueue(async (jobMs: number) => {
+    if (++started === 1) {
+      setTimeout(shutDown, 10);
+    }
+    await pause(jobMs, new AbortController().signal);
+    finished++;
+  });
+  await vi.advanceTimersByTimeAsync(6_000);
+  await vi.waitFor(() => expect(seen).toBe(result));
+});
+
+test("closeGracefully: a handler that never ends after it has awaited the close is abandoned, and delivered again", async () => {
+  const { kv, other } = openSlowKv();
+  await other.enqueue("stuck");
+  void kv.listenQueue(() => kv.closeGracefully().then(() => new Promise(() => undefined)));
+  await vi.advanceTimersByTimeAsync(500);
+  const closed = kv.closeGracefully().catch(({ code }) => code);
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(await closed).toBe("deadline_exceeded");
+  expect(await messagesLeftFor(other)).toEqual(["stuck"]);
+});
 
 test.each(["returns without awaiting it", "has left a timer to call it", "belongs to another client"])(
   "closeGracefully: waits for all work if the calling handler %s",

@@ -6,6 +6,9 @@
 // A draining handle takes no messages, but accepts calls: they may be those of a running handler. A closing one refuses calls, and its
 // watches have ended. close() leads from any state to `closed`. The work of a session also counts for the handle that openKv() returned,
 // whose state also applies to the session. That handle keeps no list of its sessions, since a server creates one per request.
+//
+// A handler that awaits the close waits for itself. Its call cannot be told from that of a timer or a listener which it has only caused,
+// so every call waits. At the deadline, if each running handler has such a call, those calls resolve, and the handlers get one more timeout.
 import { counted, KvorumError } from "@kvorum/base";
 import { SYSTEM_CLOCK } from "./remote/client-clock.ts";
 
@@ -21,15 +24,15 @@ export interface CloseDeadline {
 
 /** One call of a queue handler. */
 export interface HandlerRun {
-  readonly lifecycle: HandleLifecycle;
-  hasEnded: boolean;
+  /** A close that waits for it was called in its asynchronous context. */
+  mayAwaitClose: boolean;
 }
 
 // Not an import, because the playground runs this in a browser.
 const asyncHooks = globalThis.process?.getBuiltinModule?.("node:async_hooks");
 const HANDLER_RUNS = asyncHooks && new asyncHooks.AsyncLocalStorage<HandlerRun>();
 
-/** Calls a queue handler so that closeGracefully() recognizes it as its caller, also after an `await`. */
+/** Calls a queue handler so that closeGracefully() finds it in the context of its caller, also after an `await`. */
 export function runHandler(run: HandlerRun, handle: () => unknown): unknown {
   return HANDLER_RUNS === undefined ? handle() : HANDLER_RUNS.run(run, handle);
 }
@@ -44,6 +47,10 @@ export class HandleLifecycle {
   #calls = 0;
   /** Queue messages from their delivery until their acknowledgement. */
   #handlers = 0;
+  /** The handlers that have not returned yet. Created on demand, like the next field, because most sessions have none. */
+  #runs: Set<HandlerRun> | undefined;
+  /** Resolved when the handlers that may await the close are allowed to continue. */
+  #resumption: PromiseWithResolvers<void> | undefined;
   #gracefulClose: Promise<void> | undefined;
   #onClosed: (() => void) | undefined;
   /** Why a graceful close is incomplete. */
@@ -91,8 +98,20 @@ export class HandleLifecycle {
     return call;
   }
 
-  handlerStarted(): void {
+  handlerStarted(): HandlerRun {
+    const run: HandlerRun = { mayAwaitClose: false };
+    for (const owner of [this, this.#client ?? this]) {
+      owner.#runs = (owner.#runs ?? new Set()).add(run);
+    }
     this.#count(0, 1);
+    return run;
+  }
+
+  /** Its message is not acknowledged yet. */
+  handlerReturned(run: HandlerRun): void {
+    for (const owner of [this, this.#client ?? this]) {
+      owner.#runs?.delete(run);
+    }
   }
 
   handlerEnded(): void {
@@ -106,9 +125,16 @@ export class HandleLifecycle {
       this.#gracefulClose.catch(() => undefined);
     }
     const caller = HANDLER_RUNS?.getStore();
-    return caller !== undefined && !caller.hasEnded && this.#waitsFor(caller)
-      ? unlessAwaitedBy(caller, this.#gracefulClose)
-      : this.#gracefulClose;
+    if (caller === undefined || this.#runs?.has(caller) !== true) {
+      return this.#gracefulClose;
+    }
+    caller.mayAwaitClose = true;
+    const closed = this.#gracefulClose;
+    // A handler that has returned by then did not await it, and the code that does may exit the process next.
+    const resumed = this.#provideResumption().promise.then(() => (this.#runs?.has(caller) ? undefined : closed));
+    const result = Promise.race([closed, resumed]);
+    result.catch(() => undefined);
+    return result;
   }
 
   /** Abandons running handlers, but not the calls in flight. */
@@ -130,11 +156,12 @@ export class HandleLifecycle {
     this.#end();
   }
 
-  #waitsFor({ lifecycle }: HandlerRun): boolean {
-    return lifecycle === this || lifecycle.#client === this;
+  #provideResumption(): PromiseWithResolvers<void> {
+    this.#resumption ??= Promise.withResolvers();
+    return this.#resumption;
   }
 
-  async #drain({ timeoutMs, abandonsCalls, pause }: CloseDeadline): Promise<void> {
+  async #drain(deadline: CloseDeadline): Promise<void> {
     if (this.#status === "open") {
       this.#status = "draining";
       this.#draining.abort();
@@ -144,8 +171,8 @@ export class HandleLifecycle {
       return;
     }
     const ended = new AbortController();
-    if (abandonsCalls || this.#status === "draining") {
-      void pause(timeoutMs, ended.signal).then(() => this.#expire(timeoutMs, abandonsCalls));
+    if (deadline.abandonsCalls || this.#status === "draining") {
+      void this.#enforce(deadline, ended.signal);
     }
     await new Promise<void>((resolve) => {
       this.#onClosed = resolve;
@@ -156,6 +183,16 @@ export class HandleLifecycle {
     if (this.#failure !== undefined) {
       throw this.#failure;
     }
+  }
+
+  async #enforce({ timeoutMs, abandonsCalls, pause }: CloseDeadline, ended: AbortSignal): Promise<void> {
+    await pause(timeoutMs, ended);
+    const runs = [...(this.#runs ?? [])];
+    if (this.#status === "draining" && runs.length > 0 && runs.every(({ mayAwaitClose }) => mayAwaitClose)) {
+      this.#provideResumption().resolve();
+      await pause(timeoutMs, ended);
+    }
+    this.#expire(timeoutMs, abandonsCalls);
   }
 
   #expire(timeoutMs: number, abandonsCalls: boolean): void {
@@ -212,17 +249,4 @@ export class HandleLifecycle {
   #describeWork(): string {
     return `${counted(this.#handlers, "queue message")} not yet acknowledged and ${counted(this.#calls, "call")} in flight`;
   }
-}
-
-/**
- * A handler that awaited `closed` would wait for itself, so the result resolves at once. But a handler that returns right after its
- * call awaits nothing, and the code that does await the result may exit the process next: that gets `closed`.
- */
-function unlessAwaitedBy(caller: HandlerRun, closed: Promise<void>): Promise<void> {
-  const { callAfterMicrotasks = SYSTEM_CLOCK.callSoon } = SYSTEM_CLOCK;
-  const result = new Promise<void>((resolve) =>
-    callAfterMicrotasks(() => resolve(caller.hasEnded ? closed : undefined)),
-  );
-  result.catch(() => undefined);
-  return result;
 }

@@ -268,8 +268,8 @@ export class Kv {
   /**
    * Closes this Kv and the sessions of its client without losing work. Listeners take no more messages, and running handlers finish and
    * are acknowledged. Then new calls are refused and watches end. Resolves when the calls in flight have ended, so that the process may
-   * exit. A second call returns the same promise, and ignoring it causes no unhandled rejection. A queue handler cannot wait for itself:
-   * there it resolves at once, and the close completes after the handler.
+   * exit. A second call returns the same promise, and ignoring it causes no unhandled rejection. A queue handler that awaits it waits for itself,
+   * and so continues only at the deadline.
    * @throws KvorumError deadline_exceeded — it is closed, but work was abandoned at the deadline; closed — close() abandoned it
    * @throws TypeError — invalid timeoutMs
    */

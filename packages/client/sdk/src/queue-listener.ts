@@ -107,9 +107,10 @@ export class QueueListener {
   async #deliver(delivery: Delivery): Promise<void> {
     assert(this.#held.size < this.#concurrency, `a handler is free, found ${this.#held.size} busy`);
     this.#held.add(delivery);
-    this.#session.lifecycle.handlerStarted();
+    const run = this.#session.lifecycle.handlerStarted();
     this.#session.bookmarks.saw(delivery.versionstamp); // the session must see the writes committed with the message
-    const ok = await this.#isHandled(delivery);
+    const ok = await this.#isHandled(delivery, run);
+    this.#session.lifecycle.handlerReturned(run);
     await this.#finish(delivery, ok);
     this.#held.delete(delivery);
     this.#onPlaceFree?.();
@@ -117,9 +118,8 @@ export class QueueListener {
     this.#session.lifecycle.handlerEnded();
   }
 
-  async #isHandled({ payload }: Delivery): Promise<boolean> {
-    const { observer, lifecycle } = this.#session;
-    const run: HandlerRun = { lifecycle, hasEnded: false };
+  async #isHandled({ payload }: Delivery, run: HandlerRun): Promise<boolean> {
+    const { observer } = this.#session;
     const handle = (): unknown =>
       runHandler(run, () => this.#handler(decodeValue({ encoding: "v8", data: payload }, v8Serializer)));
     try {
@@ -130,8 +130,6 @@ export class QueueListener {
         console.error("Exception in queue handler", error); // as in Deno: there is no caller to report to
       }
       return false;
-    } finally {
-      run.hasEnded = true;
     }
   }
 
