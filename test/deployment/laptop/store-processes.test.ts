@@ -62,7 +62,7 @@ test.for(["Node", "Deno"])(
     skip(obstacle !== null, obstacle ?? "");
     const root = createTestDirectory();
     using _mount = mountMirror(join(root, "disk"), join(root, "mount"), ["--chmod-deny", "--perms=a+rwX"]);
-    const command = runtime === "Node" ? ([process.execPath] as const) : ([DENO, "run", "-A", "--no-config"] as const);
+    const command: [string, ...string[]] = runtime === "Node" ? [process.execPath] : [DENO, "run", "-A", "--no-config"];
     const holder = new StoreProcess(...command, STORE_PROGRAM, BUILT);
     const client = new StoreProcess(process.execPath, STORE_PROGRAM, BUILT);
     onTestFinished(() => Promise.all([holder.end("kill"), client.end("kill")]).then(() => undefined));

@@ -35,6 +35,18 @@ test("frame codec: session frames match proto-loader's byte for byte, and round-
   );
 });
 
+test("frame codec: so do the fields of a receipt", () => {
+  const fields = { wantsReceipts: fc.boolean(), receipt: fc.nat(2 ** 32 - 1), withdrawn: fc.boolean() };
+  fc.assert(
+    fc.property(fc.record(fields, { requiredKeys: [], noNullPrototype: true }), (drawn) => {
+      const message = { packed: Buffer.alloc(0), ...drawn };
+      const frame = sessionFrameCodec.encode(message);
+      expect(frame.equals(reference.session.serialize(message))).toBe(true);
+      deepStrictEqual(sessionFrameCodec.decode(frame), message);
+    }),
+  );
+});
+
 test("frame codec: peer frames match proto-loader's byte for byte, and round-trip", () => {
   fc.assert(
     fc.property(peerFrame, (message) => {

@@ -1,4 +1,4 @@
-// A hand-written protobuf codec for SessionFrame and PeerFrame: bytes fields, plus a double and a flag for peers. For a
+// A hand-written protobuf codec for SessionFrame and PeerFrame: bytes fields, and a few numbers and flags. For a
 // lone operation, proto-loader's generic codec takes several us per frame and this one takes 1 us. The bytes are
 // identical.
 import { assert } from "@kvorum/base";
@@ -13,7 +13,14 @@ export interface FrameCodec<Input, Output> {
 }
 
 /** `traces` and `options` are absent unless an operation has them (operation-codec.ts). */
-export type PackedFrame = { readonly packed: Uint8Array; readonly traces?: Uint8Array; readonly options?: Uint8Array };
+export type PackedFrame = {
+  readonly packed: Uint8Array;
+  readonly traces?: Uint8Array;
+  readonly options?: Uint8Array;
+  readonly wantsReceipts?: boolean;
+  readonly receipt?: number;
+  readonly withdrawn?: boolean;
+};
 type PeerFrame = {
   readonly packed: Uint8Array;
   readonly sentAtMs: number;
@@ -26,6 +33,9 @@ type PeerFrame = {
 const PACKED_TAG = 0x0a;
 const TRACES_TAG = 0x12;
 const OPTIONS_TAG = 0x1a;
+const WANTS_RECEIPTS_TAG = 0x20;
+const RECEIPT_TAG = 0x28;
+const WITHDRAWN_TAG = 0x30;
 const SENT_AT_TAG = 0x11;
 const UNFINISHED_TAG = 0x18;
 const SHARED_USE_TAG = 0x22;
@@ -34,11 +44,15 @@ const DOUBLE_BYTES = 8;
 const EMPTY = Buffer.alloc(0);
 
 export const sessionFrameCodec: FrameCodec<PackedFrame, PackedFrame> = {
-  encode: ({ packed, traces, options }) => {
-    const frame = Buffer.allocUnsafe(fieldBytes(packed) + fieldBytes(traces) + fieldBytes(options));
+  encode: ({ packed, traces, options, wantsReceipts, receipt, withdrawn }) => {
+    const numberBytes = numberFieldBytes(wantsReceipts) + numberFieldBytes(receipt) + numberFieldBytes(withdrawn);
+    const frame = Buffer.allocUnsafe(fieldBytes(packed) + fieldBytes(traces) + fieldBytes(options) + numberBytes);
     let end = writeField(frame, 0, PACKED_TAG, packed);
     end = writeField(frame, end, TRACES_TAG, traces);
     end = writeField(frame, end, OPTIONS_TAG, options);
+    end = writeNumberField(frame, end, WANTS_RECEIPTS_TAG, wantsReceipts);
+    end = writeNumberField(frame, end, RECEIPT_TAG, receipt);
+    end = writeNumberField(frame, end, WITHDRAWN_TAG, withdrawn);
     assert(end === frame.length, `a frame is as long as was announced: ${frame.length}, found ${end}`);
     return frame;
   },
@@ -63,42 +77,58 @@ export const peerFrameCodec: FrameCodec<PeerFrame, PeerFrameMessage> = {
 };
 
 function fieldBytes(bytes: Uint8Array | undefined): number {
-  if (bytes === undefined) {
+  return bytes === undefined ? 0 : numberFieldBytes(bytes.length) + bytes.length;
+}
+
+function numberFieldBytes(value: number | boolean | undefined): number {
+  if (value === undefined) {
     return 0;
   }
-  const { length } = bytes;
   let varintBytes = 1;
-  for (let rest = length; rest >= 0x80; rest >>>= 7) {
+  for (let rest = Number(value); rest >= 0x80; rest >>>= 7) {
     varintBytes++;
   }
-  return 1 + varintBytes + length;
+  return 1 + varintBytes;
 }
 
 /** @returns the end offset */
 function writeField(frame: Buffer, offset: number, tag: number, packed: Uint8Array | undefined): number {
-  let at = offset;
   if (packed === undefined) {
-    return at;
+    return offset;
   }
-  frame[at++] = tag;
-  let rest = packed.length;
-  for (; rest >= 0x80; rest >>>= 7) {
-    frame[at++] = (rest & 0x7f) | 0x80;
-  }
-  frame[at++] = rest;
+  const at = writeNumberField(frame, offset, tag, packed.length);
   frame.set(packed, at);
   return at + packed.length;
 }
 
+/** @returns the end offset */
+function writeNumberField(frame: Buffer, offset: number, tag: number, value: number | boolean | undefined): number {
+  let at = offset;
+  if (value === undefined) {
+    return at;
+  }
+  frame[at++] = tag;
+  let rest = Number(value);
+  for (; rest >= 0x80; rest >>>= 7) {
+    frame[at++] = (rest & 0x7f) | 0x80;
+  }
+  frame[at++] = rest;
+  return at;
+}
+
 /** Accepts fields in any order. Absent fields are empty, and unknown ones are skipped. */
 function readSessionFrame(bytes: Buffer): PackedFrame {
-  const frame: { packed: Buffer; traces?: Buffer; options?: Buffer } = { packed: EMPTY };
+  const frame: { -readonly [Field in keyof PackedFrame]: PackedFrame[Field] } = { packed: EMPTY };
   for (const cursor = { bytes, at: 0 }; cursor.at < bytes.length; ) {
     const tag = readVarint(cursor);
     if (tag === PACKED_TAG) {
       frame.packed = take(cursor, readVarint(cursor));
     } else if (tag === TRACES_TAG || tag === OPTIONS_TAG) {
       frame[tag === TRACES_TAG ? "traces" : "options"] = take(cursor, readVarint(cursor));
+    } else if (tag === WANTS_RECEIPTS_TAG || tag === WITHDRAWN_TAG) {
+      frame[tag === WITHDRAWN_TAG ? "withdrawn" : "wantsReceipts"] = readVarint(cursor) !== 0;
+    } else if (tag === RECEIPT_TAG) {
+      frame.receipt = readVarint(cursor);
     } else {
       skip(cursor, tag);
     }

@@ -94,6 +94,7 @@ export {
   DATACENTER_KEY,
   FRAME_PARTS_KEY,
   SESSION_PINGS_KEY,
+  SESSION_RECEIPTS_KEY,
 } from "./metadata-keys.ts";
 export {
   decodeOperations,

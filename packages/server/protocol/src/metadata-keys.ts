@@ -9,6 +9,9 @@ export const CLIENT_HISTORY_KEY = "kvorum-client-history";
 /** If present, the client answers pings on its Session stream (kv.proto). Earlier releases would reject their frames. */
 export const SESSION_PINGS_KEY = "kvorum-session-pings";
 
+/** If present, the client sends a receipt for the messages that it has taken, when a node asks for one (kv.proto). */
+export const SESSION_RECEIPTS_KEY = "kvorum-session-receipts";
+
 /** The datacenter and cluster that open a Replication lane (replication.proto). */
 export const DATACENTER_KEY = "kvorum-datacenter";
 export const CLUSTER_KEY = "kvorum-cluster";

@@ -4,6 +4,9 @@
 // So a late listener is pinged. If it does not answer although its connection is up, it is blocked, and the node sends
 // keep-alives on its behalf until it resumes. If it answers, any message that it omits has been released. When the
 // connection ends, keep-alives stop and the leases expire.
+//
+// A message that was sent may not have been read: the listener may have been suspended before it arrived. So a delivery is an offer
+// until the listener has taken it. The offers of a blocked listener are withdrawn instead of renewed, and it does not run them later.
 import { addMs, type InstantMs } from "@kvorum/base";
 import { versionstampFromBytes, versionstampToHex } from "@kvorum/keyspace";
 import {
@@ -37,6 +40,9 @@ export interface HeldMessagesOptions {
   readonly clock: Pick<Clock, "now" | "callAt">;
 }
 
+/** Withdraws an offer, unless the listener has taken it. @returns whether it is withdrawn, also by an earlier call */
+export type WithdrawOffer = () => boolean;
+
 type QueueOperation = Extract<Operation, { readonly kind: "queue" }>;
 
 interface Held {
@@ -45,6 +51,8 @@ interface Held {
   readonly context: ClientContext;
   /** The time of the delivery or of the last logged keep-alive. */
   readonly reportedAtMs: InstantMs;
+  /** Absent from its first keep-alive, and for a listener of 0.10.0 or earlier, which does not report what it has taken. */
+  readonly withdraw?: WithdrawOffer;
 }
 
 /** The gateway for the operations of one connection. */
@@ -113,6 +121,19 @@ export class HeldMessages implements Gateway {
     this.#lookSoon();
   }
 
+  /** Makes an offer of messages that it has observed. @returns whether it holds any of them */
+  offer(deliveries: readonly DeliveryId[], withdraw: WithdrawOffer): boolean {
+    let isAnyHeld = false;
+    for (const id of deliveries) {
+      const held = this.#held.get(nameOf(id));
+      if (held?.id.delivery === id.delivery) {
+        this.#held.set(nameOf(id), { ...held, withdraw });
+        isAnyHeld = true;
+      }
+    }
+    return isAnyHeld;
+  }
+
   #lookSoon(): void {
     if (this.#cancelLook === null && this.#held.size > 0) {
       const { clock } = this.#options;
@@ -168,7 +189,11 @@ export class HeldMessages implements Gateway {
 
   /** If the keep-alive reaches no leader, the messages stay late and the next poll retries. */
   #renew(late: readonly Held[]): void {
-    for (const [database, held] of Map.groupBy(late, (one) => one.database)) {
+    const { withdrawn = [], taken = [] } = Object.groupBy(late, (one) => (one.withdraw?.() ? "withdrawn" : "taken"));
+    for (const { id } of withdrawn) {
+      this.#held.delete(nameOf(id));
+    }
+    for (const [database, held] of Map.groupBy(taken, (one) => one.database)) {
       this.#options.connection.pingHost(() => this.#keep(database, held.slice(0, QUEUE_DELIVERIES_MAX)));
     }
   }

@@ -205,7 +205,14 @@ export class ClientSubmitter implements Submitter {
     }
     const whySilent = describeSilence(this.#store.path, address.pid);
     const onConnect = (): void => this.#takeover.attemptWaits({ kind: "busy", message: whySilent });
-    const connection = new HolderConnection({ address, socketPath, whySilent, onConnect, events: this.#takeover });
+    const connection = new HolderConnection({
+      storeDirectory: this.#store.directory,
+      address,
+      socketPath,
+      whySilent,
+      onConnect,
+      events: this.#takeover,
+    });
     this.#connection = connection;
     if (!(await connection.accepted) || this.#isClosed) {
       return false;

@@ -13,7 +13,14 @@ import {
 import { realTime } from "@kvorum/runtime";
 import { CHUNK_TIMEOUT_MS } from "../limits.ts";
 import { type HolderAddress, isSecret, type SocketAddress } from "./holder-address.ts";
-import { decodeStateChunk, MESSAGE, MessageSocket } from "./message-socket.ts";
+import {
+  decodeStateChunk,
+  type ListenerAnnouncement,
+  MESSAGE,
+  MessageSocket,
+  type OfferAnnouncement,
+} from "./message-socket.ts";
+import { removeOffer } from "./offer-files.ts";
 import type { Failure, Link } from "./takeover.ts";
 
 export interface LinkEvents {
@@ -24,6 +31,7 @@ export interface LinkEvents {
 }
 
 export interface HolderConnectionOptions {
+  readonly storeDirectory: string;
   readonly address: HolderAddress;
   readonly socketPath: string;
   readonly whySilent: string;
@@ -37,6 +45,9 @@ export class HolderConnection implements Link {
   readonly #socket: MessageSocket;
   readonly #events: LinkEvents;
   readonly #accepted = Promise.withResolvers<boolean>();
+  readonly #storeDirectory: string;
+  /** The names of the offers whose outcomes come next, by request id. */
+  readonly #offers = new Map<number, string>();
   #unsent: OperationItem[] = [];
   #chunk: PromiseWithResolvers<StateChunk> | undefined;
   /** `accepted`: the holder has proved itself. Events are reported only from `start` on. */
@@ -44,8 +55,9 @@ export class HolderConnection implements Link {
   #failure: Failure | undefined;
   #awaitsListener: boolean;
 
-  constructor({ address, socketPath, whySilent, onConnect, events }: HolderConnectionOptions) {
+  constructor({ storeDirectory, address, socketPath, whySilent, onConnect, events }: HolderConnectionOptions) {
     this.whySilent = whySilent;
+    this.#storeDirectory = storeDirectory;
     this.#events = events;
     this.#awaitsListener = address.renewsLeases === true;
     this.#socket = new MessageSocket(connect(socketPath, onConnect), {
@@ -89,7 +101,10 @@ export class HolderConnection implements Link {
   announceListener(address: SocketAddress): void {
     if (this.#awaitsListener && this.#phase !== "connecting") {
       this.#awaitsListener = false;
-      this.#socket.send(MESSAGE.listener, JSON.stringify(address));
+      this.#socket.send(
+        MESSAGE.listener,
+        JSON.stringify({ ...address, takesOffers: true } satisfies ListenerAnnouncement),
+      );
     }
   }
 
@@ -137,8 +152,11 @@ export class HolderConnection implements Link {
     try {
       if (kind === MESSAGE.session) {
         for (const { requestId, outcome } of decodeOutcomes(body)) {
-          this.#events.answered(requestId, outcome);
+          this.#events.answered(requestId, this.#isWithdrawn(requestId) ? { kind: "queue", deliveries: [] } : outcome);
         }
+      } else if (kind === MESSAGE.offer) {
+        const { requestId, name }: OfferAnnouncement = JSON.parse(body.toString());
+        this.#offers.set(requestId, name);
       } else if (kind === MESSAGE.chunk) {
         this.#chunk?.resolve(decodeStateChunk(body));
       } else {
@@ -148,6 +166,13 @@ export class HolderConnection implements Link {
       // Another attempt would get the same message.
       this.#end(KvorumError.from(error));
     }
+  }
+
+  /** Otherwise it takes the offer, if the request has one. */
+  #isWithdrawn(requestId: number): boolean {
+    const name = this.#offers.get(requestId);
+    this.#offers.delete(requestId);
+    return name !== undefined && removeOffer(this.#storeDirectory, name) === "gone";
   }
 
   #end(failure: Failure | undefined): void {

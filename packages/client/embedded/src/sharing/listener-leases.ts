@@ -12,18 +12,30 @@ import { createWallClock, HeldMessages } from "@kvorum/transport";
 import { LOCAL_REGION } from "../limits.ts";
 import { isSocketAddress, lockedDirectoryOf, removeSocketFiles, type SocketAddress } from "./holder-address.ts";
 import { pingListener } from "./listener-socket.ts";
+import { createOffer, listOffers, readOffer, removeOffer } from "./offer-files.ts";
 
 type QueueOperation = Pick<Extract<Operation, { readonly kind: "queue" }>, "step" | "database">;
 
 /** The first line of a file. What follows it is the rest of a longer, earlier record. */
 interface ListenerRecord extends SocketAddress {
   readonly formatVersion: typeof FORMAT_VERSION;
-  readonly messages: readonly (readonly [database: string, versionstamp: string, position: number, delivery: number])[];
+  readonly messages: readonly (readonly [database: string, ...RecordedId])[];
 }
+
+/** The contents of an offer's file. */
+interface OfferRecord {
+  readonly formatVersion: typeof FORMAT_VERSION;
+  readonly listener: string;
+  readonly messages: readonly RecordedId[];
+}
+
+type RecordedId = readonly [versionstamp: string, position: number, delivery: number];
 
 interface Listener {
   readonly address: SocketAddress;
   readonly held: HeldMessages;
+  /** The names of its offers' files, by their first message. The listener may have removed them. */
+  readonly offers: Map<string, string>;
   cancelPing?: () => void;
 }
 
@@ -34,6 +46,7 @@ const CONTEXT = { clientRegion: LOCAL_REGION };
 const CLOCK = createWallClock({ keepsAlive: false, now: () => createInstantMs(realTime.nowMs()) });
 
 export class ListenerLeases {
+  readonly #storeDirectory: string;
   readonly #directory: string;
   readonly #gateway: Gateway;
   /** By name. Those that hold messages. */
@@ -41,6 +54,7 @@ export class ListenerLeases {
   #isClosed = false;
 
   constructor(storeDirectory: string, gateway: Gateway) {
+    this.#storeDirectory = storeDirectory;
     this.#directory = join(lockedDirectoryOf(storeDirectory), "holder");
     this.#gateway = gateway;
   }
@@ -53,6 +67,23 @@ export class ListenerLeases {
         attempt(() => rmSync(path));
       }
     }
+    for (const name of attempt(() => listOffers(this.#storeDirectory)) ?? []) {
+      if (attempt(() => this.#adoptOffer(name, JSON.parse(readOffer(this.#storeDirectory, name)))) !== true) {
+        removeOffer(this.#storeDirectory, name);
+      }
+    }
+  }
+
+  /** Takes note of a delivery that is about to be sent. @returns the name of its offer, unless the disk is full */
+  offer(address: SocketAddress, operation: QueueOperation, deliveries: readonly DeliveryId[]): string | undefined {
+    this.observe(address, operation, deliveries);
+    const messages = deliveries.map(recordedIdOf);
+    const record: OfferRecord = { formatVersion: FORMAT_VERSION, listener: address.name, messages };
+    const name = this.#isClosed ? undefined : createOffer(this.#storeDirectory, JSON.stringify(record));
+    if (name !== undefined) {
+      this.#adoptOffer(name, record);
+    }
+    return name;
   }
 
   /** Takes note of a listener's step that has succeeded. */
@@ -85,11 +116,30 @@ export class ListenerLeases {
       return false;
     }
     const { held } = this.#provideListener({ name, nameLengths });
-    for (const [database, hex, position, delivery] of messages) {
-      const deliveries = [{ versionstamp: versionstampFromBytes(hexToBytes(hex)), position, delivery }];
-      held.observe({ database, step: { kind: "keep", deliveries } }, CONTEXT, []);
+    for (const [database, ...id] of messages) {
+      held.observe({ database, step: { kind: "keep", deliveries: [deliveryIdFrom(id)] } }, CONTEXT, []);
     }
     return true;
+  }
+
+  #adoptOffer(name: string, record: OfferRecord): boolean {
+    const listener = this.#listeners.get(record.listener);
+    if (record.formatVersion !== FORMAT_VERSION || listener === undefined) {
+      return false;
+    }
+    const deliveries = record.messages.map(deliveryIdFrom);
+    let isWithdrawn: boolean | undefined;
+    const withdraw = (): boolean => {
+      if (isWithdrawn === undefined) {
+        isWithdrawn = removeOffer(this.#storeDirectory, name) === "removed";
+        // The next holder would take the missing file for the listener's doing.
+        const released = isWithdrawn ? deliveries.map((id) => ({ ...id, ok: false })) : [];
+        this.observe(listener.address, { step: { kind: "finish", deliveries: released } }, []);
+      }
+      return isWithdrawn;
+    };
+    listener.offers.set(String(record.messages[0]), name);
+    return listener.held.offer(deliveries, withdraw);
   }
 
   #provideListener(address: SocketAddress): Listener {
@@ -100,6 +150,7 @@ export class ListenerLeases {
     const listener: Listener = this.#listeners.get(address.name) ?? {
       address,
       held: new HeldMessages({ gateway: this.#gateway, connection, clock: CLOCK }),
+      offers: new Map(),
     };
     this.#listeners.set(address.name, listener);
     return listener;
@@ -127,11 +178,15 @@ export class ListenerLeases {
   }
 
   /** Without the file, as on a full disk, the leases last only as long as this holder. */
-  #record({ address, held, cancelPing }: Listener): void {
+  #record({ address, held, offers, cancelPing }: Listener): void {
     const path = join(this.#directory, FILE_PREFIX + address.name);
-    const messages = held.messages.map(
-      ({ database, id }) => [database, bytesToHex(id.versionstamp), id.position, id.delivery] as const,
-    );
+    const messages = held.messages.map(({ database, id }) => [database, ...recordedIdOf(id)] as const);
+    // An offer's messages are released together, unless the listener has taken them. So the first stands for all.
+    const heldIds = new Set(messages.map(([, ...id]) => String(id)));
+    for (const [id, name] of [...offers].filter(([first]) => !heldIds.has(first))) {
+      removeOffer(this.#storeDirectory, name);
+      offers.delete(id);
+    }
     if (messages.length === 0) {
       held.end();
       cancelPing?.();
@@ -150,6 +205,14 @@ export class ListenerLeases {
       }
     });
   }
+}
+
+function recordedIdOf({ versionstamp, position, delivery }: DeliveryId): RecordedId {
+  return [bytesToHex(versionstamp), position, delivery];
+}
+
+function deliveryIdFrom([hex, position, delivery]: RecordedId): DeliveryId {
+  return { versionstamp: versionstampFromBytes(hexToBytes(hex)), position, delivery };
 }
 
 /** The records only prevent a second delivery, which the queue's contract allows. So no failure of theirs stops the store. */

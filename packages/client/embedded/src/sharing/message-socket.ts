@@ -3,6 +3,7 @@ import type { Socket } from "node:net";
 import { ByteReader, ByteWriter, concatBytes, times } from "@kvorum/base";
 import { frameMessage, MessageDecoder, type StateChunk, type StateRow } from "@kvorum/protocol/session";
 import { SOCKET_WRITE_BYTES } from "../limits.ts";
+import type { SocketAddress } from "./holder-address.ts";
 
 export const MESSAGE = {
   /** The first message of each side: its secret. The client sends nothing more until it has the holder's. */
@@ -15,9 +16,23 @@ export const MESSAGE = {
   chunk: 4,
   /** The holder's last message: a Failure as JSON. The client does not take over. */
   failure: 5,
-  /** From the client, before its first use of the queue: the SocketAddress of its ListenerSocket as JSON. */
+  /** From the client, before its first use of the queue: a ListenerAnnouncement as JSON. */
   listener: 6,
+  /** From the holder, before the outcome of a take, if the listener has announced `takesOffers`: an OfferAnnouncement as JSON. */
+  offer: 7,
 } as const;
+
+/** The address is that of its ListenerSocket. */
+export interface ListenerAnnouncement extends SocketAddress {
+  /** Absent in 0.10.0. */
+  readonly takesOffers?: boolean | undefined;
+}
+
+export interface OfferAnnouncement {
+  readonly requestId: number;
+  /** Of its file (offer-files.ts). */
+  readonly name: string;
+}
 
 export interface MessageHandlers {
   /** If it throws, the socket is closed. */

@@ -13,7 +13,13 @@ import {
 import { PAUSE_UNREAD_MS_MAX, STALLED_CHECKS_MAX } from "../limits.ts";
 import { type HolderAddress, isSecret, isSocketAddress, type SocketAddress } from "./holder-address.ts";
 import type { ListenerLeases } from "./listener-leases.ts";
-import { encodeStateChunk, MESSAGE, MessageSocket } from "./message-socket.ts";
+import {
+  encodeStateChunk,
+  type ListenerAnnouncement,
+  MESSAGE,
+  MessageSocket,
+  type OfferAnnouncement,
+} from "./message-socket.ts";
 import type { Failure } from "./takeover.ts";
 
 export interface ServedStore {
@@ -42,6 +48,7 @@ export class ServedClient {
   readonly #outcomes: OutcomeItem[] = [];
   /** Undefined for a client of 0.9.0, and before its first use of the queue. */
   #listener: SocketAddress | undefined;
+  #takesOffers = false;
   /** Admitted requests, except long polls. */
   #runningCount = 0;
   #chunks: AsyncGenerator<StateChunk> | undefined;
@@ -118,7 +125,8 @@ export class ServedClient {
       if (kind === MESSAGE.cancel) {
         this.#open.delete(Number(body.toString()));
       } else if (kind === MESSAGE.listener) {
-        const { name, nameLengths }: SocketAddress = JSON.parse(body.toString());
+        const { name, nameLengths, takesOffers }: ListenerAnnouncement = JSON.parse(body.toString());
+        this.#takesOffers = takesOffers === true;
         this.#listener = isSocketAddress({ name, nameLengths }) ? { name, nameLengths } : undefined;
       } else if (kind === MESSAGE.chunk) {
         this.#options.admit((store) => void this.#sendChunk(store));
@@ -156,8 +164,13 @@ export class ServedClient {
       const observe = (): void => this.#options.leases.observe(listener, operation, outcome.deliveries);
       if (operation.step.kind !== "take") {
         observe();
+      } else if (isWanted && this.#takesOffers && outcome.deliveries.length > 0) {
+        const name = this.#options.leases.offer(listener, operation, outcome.deliveries);
+        if (name !== undefined) {
+          this.#socket.send(MESSAGE.offer, JSON.stringify({ requestId, name } satisfies OfferAnnouncement));
+        }
       } else if (isWanted) {
-        // A renewal confirms the receipt, after which an expired lease counts as a failed attempt.
+        // A listener of 0.10.0 does not report what it has taken, so a delivery counts from when the kernel has it.
         this.#flush();
         this.#send([item], observe);
         return;

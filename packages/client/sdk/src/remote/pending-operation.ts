@@ -37,6 +37,8 @@ export class PendingOperation {
   /** When the latest attempt was sent, and whether the router has been told that it is late. */
   sentAtMs = 0;
   isLate = false;
+  /** Of a long poll: the client's total of blocked time when that attempt was sent. */
+  blockedMs = 0;
   /** False if its node was known to be able to serve that attempt from its own state. */
   mayBeForwarded = true;
   /** A write that may have been applied without an acknowledgement. */

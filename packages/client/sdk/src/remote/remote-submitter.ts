@@ -265,6 +265,7 @@ export class RemoteSubmitter implements Submitter {
     const session: Session = new Session({
       target,
       clock: { ...this.#timers, nowMs: () => this.#clock.now() },
+      blockedMs: () => this.#clock.blockedMs(),
       handlers: {
         onOutcome: (pending, outcome) => this.#onOutcome(pending, outcome, target),
         onEnd: (end) => this.#onSessionEnd(target, end),

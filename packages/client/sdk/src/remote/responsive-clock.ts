@@ -20,6 +20,11 @@ export class ResponsiveClock {
     return this.#tickedAtMs + Math.min(this.#realNowMs() - this.#tickedAtRealMs, TIME_UNHEARD_MS_MAX);
   }
 
+  /** The total of the time that `now` excludes, in ms. Only differences have a meaning. */
+  blockedMs(): number {
+    return this.#realNowMs() - this.now();
+  }
+
   /** Call more often than every TIME_UNHEARD_MS_MAX while a response is pending. */
   tick(): void {
     this.#tickedAtMs = this.now();

@@ -38,6 +38,7 @@ class TestSession {
     };
     const place = { datacenter: parseDatacenterId("a"), region: parseRegion("us-east4"), named: true, voter: true };
     this.session = new Session({
+      blockedMs: () => 0,
       target: new RemoteDatacenter({ ...place, connection: connection as KvConnection, pin: new HistoryPin() }),
       clock,
       handlers: { onOutcome: (pending, outcome) => pending.resolve(outcome), onEnd: (end) => this.ends.push(end) },

@@ -18,6 +18,7 @@ import {
   SESSION_SILENT_MS,
   SESSION_STUCK_MS,
   SPLIT_SHARE_MIN,
+  TAKE_BLOCKED_MS_MAX,
 } from "../limits.ts";
 import type { ClientClock } from "./client-clock.ts";
 import type { PendingOperation } from "./pending-operation.ts";
@@ -48,6 +49,7 @@ export class Session {
   readonly target: RemoteDatacenter;
   readonly #handlers: SessionHandlers;
   readonly #clock: ClientClock;
+  readonly #blockedMs: () => number;
   readonly #stream: SessionStream;
   #unanswered = new Map<number, PendingOperation>();
   /** How many of those are not long polls, and so expect a prompt response. */
@@ -72,13 +74,18 @@ export class Session {
     readonly target: RemoteDatacenter;
     readonly handlers: SessionHandlers;
     readonly clock: ClientClock;
+    /** The total time for which this thread was blocked, which `clock` excludes. */
+    readonly blockedMs: () => number;
   }) {
     this.datacenter = options.target.datacenter;
     this.target = options.target;
     this.#handlers = options.handlers;
     this.#clock = options.clock;
+    this.#blockedMs = options.blockedMs;
     this.#stream = this.target.openSession({
       onOutcomes: (outcomes) => this.#receive(outcomes),
+      wasBlockedSince: (requestId) =>
+        this.#blockedMs() - (this.#unanswered.get(requestId)?.blockedMs ?? 0) > TAKE_BLOCKED_MS_MAX,
       onEnd: (error) => this.end(streamError(this.target.connection.address, error), { reachable: false }),
     });
   }
@@ -92,6 +99,7 @@ export class Session {
       this.#liveness = { status: "unknown" };
     }
     pending.session = this;
+    pending.blockedMs = pending.poll ? this.#blockedMs() : 0;
     pending.requestId = this.#requestIdNext++;
     this.#unanswered.set(pending.requestId, pending);
     this.#unansweredSoon += pending.poll ? 0 : 1;

@@ -28,7 +28,8 @@ export interface CallEvents {
 }
 
 export interface Call {
-  write(message: Uint8Array): void;
+  /** @param onWritten called once the kernel has the message */
+  write(message: Uint8Array, onWritten?: () => void): void;
   /** Half-closes the call, after a last message if one is given. */
   end(message?: Uint8Array): void;
   cancel(failure?: CallFailure): void;
@@ -88,7 +89,7 @@ export class Http2Connection {
       }
     };
     const call: Call = {
-      write: (message) => void stream.write(frameMessage(message)),
+      write: (message, onWritten) => void stream.write(frameMessage(message), onWritten),
       end: (message) => void stream.end(message && frameMessage(message)),
       cancel: (failure = CANCELLED) => finish(failure),
     };

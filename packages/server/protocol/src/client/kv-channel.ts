@@ -5,7 +5,13 @@ import { KvorumError } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
 import type { KvConnectionOptions } from "../connections.ts";
 import { TIMER_LATE_MS_MAX } from "../limits.ts";
-import { AUTHORIZATION_KEY, CLIENT_HISTORY_KEY, CLIENT_REGION_KEY, SESSION_PINGS_KEY } from "../metadata-keys.ts";
+import {
+  AUTHORIZATION_KEY,
+  CLIENT_HISTORY_KEY,
+  CLIENT_REGION_KEY,
+  SESSION_PINGS_KEY,
+  SESSION_RECEIPTS_KEY,
+} from "../metadata-keys.ts";
 import { OpenCalls } from "../open-calls.ts";
 import { callError, closedError, STATUS } from "./call-error.ts";
 import { type ClientAccess, secureContextOf } from "./client-access.ts";
@@ -50,7 +56,7 @@ export class KvChannel {
       ":path": `/kvorum.v1.Kv/${method}`,
       ...(clientRegion !== null && { [CLIENT_REGION_KEY]: clientRegion }),
       ...this.#metadata,
-      ...(method === "Session" && { [SESSION_PINGS_KEY]: "1" }),
+      ...(method === "Session" && { [SESSION_PINGS_KEY]: "1", [SESSION_RECEIPTS_KEY]: "1" }),
       ...(history && { [CLIENT_HISTORY_KEY]: history }),
     };
     const call = this.#connection.call(headers, {

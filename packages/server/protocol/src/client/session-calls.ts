@@ -6,10 +6,13 @@
 //
 // Watches and queue steps then have a call of their own. A long poll would otherwise hold each replaced call open, until the proxy's limit
 // of concurrent streams is reached. And the node renews a blocked listener's leases only while the call that delivered them is open.
+//
+// A handler may block this thread at once, so messages are passed on only when their receipt is in the kernel. That costs no round trip.
+// But if the thread was blocked meanwhile, the node may have withdrawn them, and they wait for its answer.
 import { KvorumError } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
 import type { SessionEvents, SessionStream } from "../connections.ts";
-import { sessionFrameCodec } from "../frame-codec.ts";
+import { type PackedFrame, sessionFrameCodec } from "../frame-codec.ts";
 import {
   PROXIED_CALL_AGE_MS_MAX,
   PROXIED_CALL_BYTES_MAX,
@@ -30,7 +33,11 @@ interface SessionCall {
   /** These two are tracked only through a proxy. */
   sentBytes: number;
   unanswered: number;
+  /** The outcomes of takes whose receipts are in flight, by request id. */
+  readonly offers: Map<number, OutcomeItem>;
 }
+
+const NOTHING = new Uint8Array(0);
 
 export class SessionCalls implements SessionStream {
   readonly #channel: KvChannel;
@@ -118,7 +125,14 @@ export class SessionCalls implements SessionStream {
       onEnd: (failure: CallFailure | null) => this.#onCallEnd(opened, failure),
     };
     const call = this.#channel.call("Session", events, this.#history);
-    const opened: SessionCall = { call, isHalfClosed: false, sentBytes: 0, openedAtMs: this.#nowMs(), unanswered: 0 };
+    const opened: SessionCall = {
+      call,
+      isHalfClosed: false,
+      sentBytes: 0,
+      openedAtMs: this.#nowMs(),
+      unanswered: 0,
+      offers: new Map(),
+    };
     this.#open.add(opened);
     return opened;
   }
@@ -127,17 +141,55 @@ export class SessionCalls implements SessionStream {
     const decoded = decode(message);
     if (decoded instanceof KvorumError) {
       this.#end(decoded);
-    } else if (decoded !== "ping") {
-      from.unanswered -= decoded.length;
-      this.#events.onOutcomes(decoded);
+      return;
+    }
+    const { frame, outcomes } = decoded;
+    if (frame.receipt !== undefined) {
+      this.#settleOffer(from, frame.receipt, frame.withdrawn !== true);
+    } else if (frame.wantsReceipts === true && !from.isHalfClosed) {
+      for (const item of outcomes.filter(hasMessages)) {
+        this.#sendReceipt(from, item);
+      }
+      this.#passOn(
+        from,
+        outcomes.filter((item) => !hasMessages(item)),
+      );
+    } else if (frame.packed.length > 0) {
+      this.#passOn(from, outcomes);
     } else if (!from.isHalfClosed) {
       from.call.write(message);
+    }
+  }
+
+  #passOn(from: SessionCall, outcomes: readonly OutcomeItem[]): void {
+    from.unanswered -= outcomes.length;
+    this.#events.onOutcomes(outcomes);
+  }
+
+  #sendReceipt(from: SessionCall, item: OutcomeItem): void {
+    const { requestId } = item;
+    from.offers.set(requestId, item);
+    from.call.write(sessionFrameCodec.encode({ packed: NOTHING, receipt: requestId }), () => {
+      if (!this.#events.wasBlockedSince?.(requestId)) {
+        this.#settleOffer(from, requestId, true);
+      }
+    });
+  }
+
+  #settleOffer(from: SessionCall, requestId: number, isTaken: boolean): void {
+    const item = from.offers.get(requestId);
+    if (item !== undefined && !this.#hasEnded) {
+      from.offers.delete(requestId);
+      this.#passOn(from, [isTaken ? item : { requestId, outcome: { kind: "queue", deliveries: [] } }]);
     }
   }
 
   /** Through a proxy, the end of a call that owes no outcome is routine, and says nothing about the node. */
   #onCallEnd(ended: SessionCall, failure: CallFailure | null): void {
     this.#open.delete(ended);
+    for (const requestId of ended.offers.keys()) {
+      this.#settleOffer(ended, requestId, !this.#events.wasBlockedSince?.(requestId));
+    }
     if (ended !== this.#direct && ended.unanswered === 0) {
       return;
     }
@@ -163,10 +215,16 @@ function useOf({ operation }: OperationItem): "requests" | "polls" {
   return operation.kind === "watch" || operation.kind === "queue" ? "polls" : "requests";
 }
 
-function decode(message: Buffer): readonly OutcomeItem[] | "ping" | KvorumError {
+function hasMessages({ outcome }: OutcomeItem): boolean {
+  return outcome.kind === "queue" && outcome.deliveries.length > 0;
+}
+
+function decode(
+  message: Buffer,
+): { readonly frame: PackedFrame; readonly outcomes: readonly OutcomeItem[] } | KvorumError {
   try {
-    const { packed } = sessionFrameCodec.decode(message);
-    return packed.length === 0 ? "ping" : decodeOutcomes(packed);
+    const frame = sessionFrameCodec.decode(message);
+    return { frame, outcomes: frame.packed.length === 0 ? [] : decodeOutcomes(frame.packed) };
   } catch (error) {
     return KvorumError.from(error);
   }

@@ -316,13 +316,19 @@ export interface DropDatabaseRequest {
   readonly timeoutMs: number;
 }
 
-/** `packed` holds operations (client to node) or outcomes (node to client). If it is empty, the frame is a ping of the node, or the client's answer. A node pings only a session with the metadata `kvorum-session-pings`, when a keep-alive is late. */
+/** `packed` holds operations (client to node) or outcomes (node to client). If it is empty, the frame is a ping of the node, or the client's answer. A node pings only a session with the metadata `kvorum-session-pings`, when a keep-alive is late. A frame with `receipt` is no ping. */
 export interface SessionFrame {
   readonly packed: Buffer;
   /** Of traced operations, each: varint request id, string traceparent. Absent when none is traced. */
   readonly traces?: Buffer;
   /** Of operations with durations or that ask for expiries, each: varint request id, options. Absent when none has any. */
   readonly options?: Buffer;
+  /** From the node, if the session has the metadata `kvorum-session-receipts`: the client must send a receipt for each take in `packed` that has messages, before it runs them. The node renews a blocked client's leases only after that receipt. */
+  readonly wantsReceipts?: boolean;
+  /** From the client: the request id of that take. The node answers with the same id. */
+  readonly receipt?: number;
+  /** In that answer: the receipt came too late, so the messages go to another listener. */
+  readonly withdrawn?: boolean;
 }
 
 export interface DatacenterInfo {

@@ -5,7 +5,7 @@
 // the node stops reading the stream and rejects reads that were already sent.
 import type { ServerDuplexStream } from "@grpc/grpc-js";
 import { KvorumError } from "@kvorum/base";
-import type { Gateway, Outcome } from "@kvorum/kv";
+import type { DeliveryId, Outcome } from "@kvorum/kv";
 import {
   decodeOperations,
   errorToStatus,
@@ -14,8 +14,10 @@ import {
   type OutcomeItem,
   packOutcomes,
   SESSION_FRAME_BYTES,
+  SESSION_RECEIPTS_KEY,
   type SessionFrame,
 } from "@kvorum/protocol";
+import type { HeldMessages } from "../held-messages.ts";
 import {
   FRAME_OVERHEAD_BYTES,
   SESSION_OPERATIONS_MAX,
@@ -29,10 +31,18 @@ import { UNREAD_LIMIT_EXCEEDED } from "./unread-responses.ts";
 
 export type SessionCall = ServerDuplexStream<SessionFrame, MessageInit<SessionFrame>>;
 
+interface Offer {
+  status: "open" | "taken" | "withdrawn";
+}
+
+const NOTHING = new Uint8Array(0);
+
 export class Session {
   readonly #call: SessionCall;
   readonly #caller: Caller;
-  readonly #gateway: Gateway;
+  readonly #gateway: HeldMessages;
+  /** By request id, the takes whose receipt has not arrived. Undefined if the client sends none. */
+  readonly #offers: Map<number, Offer> | undefined;
   readonly #onRejected: OnRejected | undefined;
   #outcomes: OutcomeItem[] = [];
   /** Arrival time of the batch's latest request: a frame is sent once all of its service times have elapsed. */
@@ -43,11 +53,12 @@ export class Session {
   #onPingAnswered: (() => void) | null = null;
   #status: "open" | "ending" | "gone" = "open";
 
-  constructor(call: SessionCall, caller: Caller, gateway: Gateway, onRejected?: OnRejected) {
+  constructor(call: SessionCall, caller: Caller, gateway: HeldMessages, onRejected?: OnRejected) {
     this.#call = call;
     this.#caller = caller;
     this.#gateway = gateway;
     this.#onRejected = onRejected;
+    this.#offers = call.metadata.get(SESSION_RECEIPTS_KEY).length > 0 ? new Map() : undefined;
   }
 
   /** @param onGone called once, when the stream ends */
@@ -82,12 +93,16 @@ export class Session {
   ping(onAnswer: () => void): void {
     if (this.#status === "open") {
       this.#onPingAnswered = onAnswer;
-      this.#caller.link.send({ sizeBytes: FRAME_OVERHEAD_BYTES, deliver: () => this.#write(new Uint8Array(0)) });
+      this.#caller.link.send({ sizeBytes: FRAME_OVERHEAD_BYTES, deliver: () => this.#write({ packed: NOTHING }) });
     }
   }
 
   #take(frame: SessionFrame): void {
     if (this.#status === "gone") {
+      return;
+    }
+    if (frame.receipt !== undefined) {
+      this.#answerReceipt(frame.receipt);
       return;
     }
     if (frame.packed.length === 0) {
@@ -116,9 +131,34 @@ export class Session {
     this.#operationsInFlight += 1;
     this.#gateway.submit(operation, this.#caller.context, (outcome: Outcome) => {
       this.#operationsInFlight -= 1;
+      if (outcome.kind === "queue" && outcome.deliveries.length > 0) {
+        this.#offer(requestId, outcome.deliveries);
+      }
       const isOverUnreadLimit = operation.kind === "read" && this.#outgoingBytes > UNREAD_BYTES_MAX;
       this.#complete({ requestId, outcome: isOverUnreadLimit ? UNREAD_LIMIT_EXCEEDED : outcome }, arrivedAtMs);
     });
+  }
+
+  #offer(requestId: number, deliveries: readonly DeliveryId[]): void {
+    // A client that never sends its receipts must not fill the node's memory.
+    if (this.#offers !== undefined && this.#offers.size < SESSION_OPERATIONS_MAX) {
+      const offer: Offer = { status: "open" };
+      this.#offers.set(requestId, offer);
+      this.#gateway.offer(deliveries, () => {
+        offer.status = offer.status === "open" ? "withdrawn" : offer.status;
+        return offer.status === "withdrawn";
+      });
+    }
+  }
+
+  #answerReceipt(receipt: number): void {
+    const offer = this.#offers?.get(receipt);
+    this.#offers?.delete(receipt);
+    if (offer?.status === "open") {
+      offer.status = "taken";
+    }
+    const frame = { packed: NOTHING, receipt, withdrawn: offer?.status === "withdrawn" };
+    this.#caller.link.send({ sizeBytes: FRAME_OVERHEAD_BYTES, deliver: () => this.#write(frame) });
   }
 
   #complete(item: OutcomeItem, arrivedAtMs: number): void {
@@ -133,20 +173,22 @@ export class Session {
     const items = this.#outcomes;
     this.#outcomes = [];
     const workedMs = monotonicNowMs() - this.#latestArrivalMs;
+    const flags = this.#offers?.size ? { wantsReceipts: true } : undefined;
     for (const packed of this.#status === "gone" ? [] : packOutcomes(items, SESSION_FRAME_BYTES)) {
       const sizeBytes = packed.length + FRAME_OVERHEAD_BYTES;
-      this.#caller.link.send({ sizeBytes, workedMs, deliver: () => this.#write(packed) });
+      this.#caller.link.send({ sizeBytes, workedMs, deliver: () => this.#write({ packed, ...flags }) });
     }
     this.#resumeIfSpace();
     this.#endIfDone();
   }
 
-  #write(packed: Uint8Array): void {
+  #write(frame: MessageInit<SessionFrame> & { readonly packed: Uint8Array }): void {
+    const { packed } = frame;
     if (this.#status === "gone") {
       return;
     }
     this.#outgoingBytes += packed.length;
-    this.#call.write({ packed }, () => {
+    this.#call.write(frame, () => {
       this.#outgoingBytes -= packed.length;
       this.#resumeIfSpace();
     });
