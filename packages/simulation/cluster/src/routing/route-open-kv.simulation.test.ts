@@ -1,7 +1,7 @@
 import { promisify } from "node:util";
 import type { DenoKv } from "@kvorum/host/open-kv";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
-import { createCluster } from "../simulated/create-cluster.ts";
+import { createCluster } from "../emulated/create-cluster.ts";
 import { installRoutedOpenKv, routeOpenKv } from "./route-open-kv.ts";
 
 installRoutedOpenKv();

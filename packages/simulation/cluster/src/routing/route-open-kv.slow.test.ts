@@ -1,6 +1,6 @@
 import type { DenoKv } from "@kvorum/host/open-kv";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { createCluster } from "../simulated/create-cluster.ts";
+import { createCluster } from "../emulated/create-cluster.ts";
 import { installRoutedOpenKv, routeOpenKv } from "./route-open-kv.ts";
 
 installRoutedOpenKv();

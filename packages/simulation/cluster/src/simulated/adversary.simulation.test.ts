@@ -2,7 +2,7 @@
 import { hexToBytes, KvorumError, parseRegion } from "@kvorum/base";
 import { encodeKey, partsOfVersionstamp, singleKeyRange, versionstampFromBytes } from "@kvorum/keyspace";
 import { expect, test } from "vitest";
-import { createCluster } from "./create-cluster.ts";
+import { createCluster } from "../emulated/create-cluster.ts";
 import type { SimDatacenter } from "./sim-datacenter.ts";
 
 const EVENTUAL = { consistency: "eventual" } as const;

@@ -1,6 +1,5 @@
 // The status of a simulated cluster's datacenters, for tests.
 import type { ReplicaStatus } from "@kvorum/replica";
-import type { JumpingClock } from "./jumping-clock.ts";
 import type { SimDatacenter } from "./sim-datacenter.ts";
 
 export interface DatacenterStatus {
@@ -30,7 +29,10 @@ export type ObservedDatacenter = Pick<
 >;
 
 /** The view of a datacenter in which every age includes the time that was jumped over. */
-export function withTrueAges(datacenter: ObservedDatacenter, clock: JumpingClock): ObservedDatacenter {
+export function withTrueAges(
+  datacenter: ObservedDatacenter,
+  clock: { trueAgeOf(reportedMs: number | null): number | null },
+): ObservedDatacenter {
   return {
     id: datacenter.id,
     region: datacenter.region,

@@ -3,9 +3,9 @@ import { KvorumError } from "@kvorum/base";
 import type { ReplicaObserver } from "@kvorum/replica";
 import { SILENT_OBSERVER } from "@kvorum/replica";
 import { expect, test } from "vitest";
-import { createCluster } from "./create-cluster.ts";
+import { createCluster } from "../emulated/create-cluster.ts";
+import type { EmulatedCluster } from "../emulated/emulated-cluster.ts";
 import type { ObservedDatacenter } from "./datacenter-status.ts";
-import type { EmulatedCluster } from "./emulated-cluster.ts";
 
 async function timeOf(cluster: EmulatedCluster, call: () => Promise<unknown>): Promise<number> {
   const startMs = cluster.nowMs;

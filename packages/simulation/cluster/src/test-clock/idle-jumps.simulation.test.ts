@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createCluster } from "./create-cluster.ts";
+import { createCluster } from "../emulated/create-cluster.ts";
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;

@@ -1,4 +1,5 @@
 // Finds the timers of node:timers that an application starts. They stay on real time, since the test runner needs them.
+// test/applications/hosting/runtime-assumptions.test.ts checks the private fields of a timer that this file reads.
 import { createHook } from "node:async_hooks";
 import { createRequire } from "node:module";
 import process from "node:process";

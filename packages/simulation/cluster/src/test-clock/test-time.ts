@@ -1,15 +1,34 @@
-// The time that a test sees on a virtual-time cluster: its clock and its waits. Waits jump over idle time, and stop for real work.
+// The time that a test sees on a virtual-time cluster. The files of this directory use these terms:
+//
+// wait        The test's `advance`, `sleepUntil` or `until`. It advances the clock to its end. KV calls in flight advance the clock too.
+// skip        Advances the clock to the next timer of an application that only sleeps, after some real time (cluster-clock.ts).
+// jump        During a wait or a skip, passes over idle time without simulating it (idle-jumps.ts).
+// hold        Stops the waits for real work that may itself need the clock, such as a `fetch`. Calls and skips continue.
+// suspension  Stops the whole simulation for real work, so calls stand still too.
+// period      Numbers the stretches between the starts of fetches. While a fetch is in flight, the timers and calls of earlier
+//             periods wait for it. Those of later periods may be its server's, and advance the clock (causes.ts).
 import { addMs } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
+import { LOOK_INTERVAL_MS } from "../simulated/limits.ts";
+import type { SimClientOptions } from "../simulated/sim-client.ts";
+import type { SimCluster } from "../simulated/sim-cluster.ts";
+import { Sleepers } from "../simulated/sleepers.ts";
+import type { VirtualTime } from "../simulated/virtual-time.ts";
 import { Causes } from "./causes.ts";
 import { IdleJumps } from "./idle-jumps.ts";
 import { IdleDetector } from "./idle-stretch.ts";
 import { JumpingClock } from "./jumping-clock.ts";
-import { LOOK_INTERVAL_MS } from "./limits.ts";
-import type { SimClientOptions } from "./sim-client.ts";
-import type { SimCluster } from "./sim-cluster.ts";
-import { Sleepers } from "./sleepers.ts";
-import type { VirtualTime } from "./virtual-time.ts";
+
+/** What an application's clock uses of an EmulatedCluster. */
+export interface TestCluster {
+  /** Null on real time, and without jumps. */
+  readonly testTime: TestTime | null;
+  readonly nowMs: number;
+  readonly wallNowMs: number;
+  callAt(atMs: number, callback: () => void): () => void;
+  sleepUntil(atMs: number, signal?: AbortSignal): Promise<void>;
+  suspendDuring<T>(work: Promise<T>): Promise<T>;
+}
 
 export class TestTime {
   readonly clock: JumpingClock;
@@ -18,7 +37,6 @@ export class TestTime {
   readonly #time: VirtualTime;
   readonly #jumps: IdleJumps;
   readonly #sleepers: Sleepers;
-  /** A `wait` is the test's. A `skip` takes the clock to the timer of code that sleeps, and a hold does not stop it. */
   readonly #counts = { wait: 0, skip: 0, hold: 0 };
   /** Each ends its `until` if that is over. */
   readonly #checks = new Set<() => void>();

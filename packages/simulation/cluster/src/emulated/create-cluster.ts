@@ -5,13 +5,13 @@ import { START_DATES } from "@kvorum/cluster/portable";
 import type { VerdictObserver } from "@kvorum/measurements";
 import { type ReplicaSettings, SILENT_OBSERVER } from "@kvorum/replica";
 import { type Topology, type TopologyInput, topologyFrom } from "@kvorum/wan";
+import { BOOT_BEFORE_START_MS } from "../simulated/limits.ts";
+import { createSimCluster, type SimCluster } from "../simulated/sim-cluster.ts";
+import { createSimLmdbDisk } from "../simulated/sim-lmdb-disk.ts";
+import { VirtualTime } from "../simulated/virtual-time.ts";
+import { announceJump } from "../test-clock/idle-jumps.ts";
+import { TestTime } from "../test-clock/test-time.ts";
 import { EmulatedCluster } from "./emulated-cluster.ts";
-import { announceJump } from "./idle-jumps.ts";
-import { BOOT_BEFORE_START_MS } from "./limits.ts";
-import { createSimCluster, type SimCluster } from "./sim-cluster.ts";
-import { createSimLmdbDisk } from "./sim-lmdb-disk.ts";
-import { TestTime } from "./test-time.ts";
-import { VirtualTime } from "./virtual-time.ts";
 
 export interface CreateClusterOptions {
   /** Seeds delays and elections: on virtual time and in memory, the same calls give the same run. Default: 1. */

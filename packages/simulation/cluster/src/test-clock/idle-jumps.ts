@@ -2,11 +2,12 @@
 // to timer, until one of them touches the cluster or an expiry or message is near (docs/internals/simulate.md#jumps-over-idle-time).
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { addMs } from "@kvorum/base";
+import { EVENTS_PER_YIELD_MAX } from "../simulated/limits.ts";
+import type { SimCluster } from "../simulated/sim-cluster.ts";
+import { reactions, type VirtualTime } from "../simulated/virtual-time.ts";
 import type { IdleDetector } from "./idle-stretch.ts";
 import type { JumpingClock } from "./jumping-clock.ts";
-import { EVENTS_PER_YIELD_MAX, JUMP } from "./limits.ts";
-import type { SimCluster } from "./sim-cluster.ts";
-import { reactions, type VirtualTime } from "./virtual-time.ts";
+import { JUMP } from "./limits.ts";
 
 interface IdleJumpsOptions {
   readonly cluster: SimCluster;

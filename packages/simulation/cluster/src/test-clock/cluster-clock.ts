@@ -3,8 +3,8 @@
 // application waits for a socket.
 import { type ApplicationClock, ApplicationTimers, type Timer } from "@kvorum/host";
 import { realTime } from "@kvorum/runtime";
-import type { EmulatedCluster } from "../simulated/emulated-cluster.ts";
 import { TIMER_PLAN_AFTER_MS, TIMER_SKIP_AFTER_MS, TIMER_SKIP_STEP } from "./limits.ts";
+import type { TestCluster } from "./test-time.ts";
 
 interface PendingTimer {
   readonly atMs: number;
@@ -14,7 +14,7 @@ interface PendingTimer {
 
 export class ClusterClock implements ApplicationClock {
   readonly timers: ApplicationTimers;
-  readonly #cluster: EmulatedCluster;
+  readonly #cluster: TestCluster;
   readonly #ended: AbortSignal;
   readonly #offsetMs: number;
   readonly #pending = new Map<Timer, PendingTimer>();
@@ -27,7 +27,7 @@ export class ClusterClock implements ApplicationClock {
   #skippedMs = 0;
 
   /** @param ended cancels the pending timers */
-  constructor(cluster: EmulatedCluster, ended: AbortSignal) {
+  constructor(cluster: TestCluster, ended: AbortSignal) {
     this.#cluster = cluster;
     this.#ended = ended;
     this.#offsetMs = performance.now() - cluster.nowMs;

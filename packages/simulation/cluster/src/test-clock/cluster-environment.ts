@@ -10,10 +10,10 @@ import {
   ROUTED_STORES,
 } from "@kvorum/host";
 import { realTime } from "@kvorum/runtime";
-import type { EmulatedCluster } from "../simulated/emulated-cluster.ts";
 import { ClusterClock } from "./cluster-clock.ts";
 import { CALLS_WAIT_FOR_FETCH_MS_MAX, FETCH_WAIT_AFTER_STALL_MS_MAX, IMMEDIATES_AWAITED_MAX } from "./limits.ts";
 import { watchRealTimers } from "./real-timers.ts";
+import type { TestCluster } from "./test-time.ts";
 import { capturePlace, UntrackedWork } from "./untracked-work.ts";
 
 /** Of the application that is hosted now. */
@@ -25,7 +25,7 @@ export function trackSavedFetch(): void {
 }
 
 /** @param ended restores the globals. A replacement that a mock puts back later calls the real function */
-export function hostOnClusterTime(cluster: EmulatedCluster, ended: AbortSignal): void {
+export function hostOnClusterTime(cluster: TestCluster, ended: AbortSignal): void {
   const clock = new ClusterClock(cluster, ended);
   const untracked = new UntrackedWork(cluster, ended);
   const tracker = new TestTracker(cluster, clock, untracked);
@@ -50,7 +50,10 @@ export function hostOnClusterTime(cluster: EmulatedCluster, ended: AbortSignal):
   });
 }
 
-/** Node's `fetch` uses the global timers, and waits for one before it reuses a connection. Those stay real. */
+/**
+ * Node's `fetch` uses the global timers, and waits for one before it reuses a connection. Those stay real.
+ * test/applications/hosting/runtime-assumptions.test.ts checks the stack frame by which they are recognized.
+ */
 function exceptForFetch(clock: ClusterClock, tracker: TestTracker): ApplicationClock {
   const isCalledByFetch = (): boolean => {
     const trace = { stack: "" };
@@ -72,7 +75,7 @@ class TestTracker implements RealWorkTracker {
   isOutside = false;
   /** A `fetch` that is called now is part of a tracked one. */
   isStartingFetch = false;
-  readonly #cluster: EmulatedCluster;
+  readonly #cluster: TestCluster;
   readonly #clock: ClusterClock;
   readonly #untracked: UntrackedWork;
   #fetchesInFlight = 0;
@@ -80,7 +83,7 @@ class TestTracker implements RealWorkTracker {
   #suspendsCalls = true;
   #immediates: "none" | "requested" | "awaited" = "none";
 
-  constructor(cluster: EmulatedCluster, clock: ClusterClock, untracked: UntrackedWork) {
+  constructor(cluster: TestCluster, clock: ClusterClock, untracked: UntrackedWork) {
     this.#cluster = cluster;
     this.#clock = clock;
     this.#untracked = untracked;

@@ -7,13 +7,19 @@ import type { LostWrites } from "@kvorum/replica";
 import { findLeader } from "@kvorum/replica";
 import { Kv, type KvAudit, type KvConsistencyLevel } from "@kvorum/sdk";
 import { type LinkChange, longestDelayMsOf, resolveClientRegion, type Topology, type WanChange } from "@kvorum/wan";
-import type { ClusterTime } from "./cluster-time.ts";
-import { type DatacenterStatus, type ObservedDatacenter, statusesOf, withTrueAges } from "./datacenter-status.ts";
-import { START_MS_MAX } from "./limits.ts";
-import { conditionNotMet, type SimCluster } from "./sim-cluster.ts";
-import { slowDisksOf } from "./sim-datacenter.ts";
-import type { TestTime } from "./test-time.ts";
-import { waitUntil } from "./wait-until.ts";
+import type { ClusterTime } from "../simulated/cluster-time.ts";
+import {
+  type DatacenterStatus,
+  type ObservedDatacenter,
+  statusesOf,
+  withTrueAges,
+} from "../simulated/datacenter-status.ts";
+import { START_MS_MAX } from "../simulated/limits.ts";
+import { conditionNotMet, type SimCluster } from "../simulated/sim-cluster.ts";
+import { slowDisksOf } from "../simulated/sim-datacenter.ts";
+import { UNTIL_MS_DEFAULT } from "../test-clock/limits.ts";
+import type { TestTime } from "../test-clock/test-time.ts";
+import { waitUntil } from "../test-clock/wait-until.ts";
 
 export interface ClientOptions {
   /** Default consistency level of reads. Default: strong. */
@@ -133,7 +139,7 @@ export class EmulatedCluster extends FaultCalls<void> {
    * @throws KvorumError deadline_exceeded — not within `withinMs` (default: 60,000)
    * @throws whatever `isDone` throws
    */
-  async until(isDone: () => boolean | PromiseLike<boolean>, withinMs: number = START_MS_MAX): Promise<void> {
+  async until(isDone: () => boolean | PromiseLike<boolean>, withinMs: number = UNTIL_MS_DEFAULT): Promise<void> {
     if (!(await waitUntil(isDone, withinMs, { cluster: this.#cluster, testTime: this.testTime }))) {
       throw conditionNotMet(withinMs);
     }

@@ -2,9 +2,9 @@
 // wait reaches that timer before the work has ended, the code after the work runs too late, or after the test's assertions.
 import { formatDuration } from "@kvorum/base";
 import { captureCallSite } from "@kvorum/sdk";
-import type { EmulatedCluster } from "../simulated/emulated-cluster.ts";
 import { UNTRACKED_WORK_MS_MAX } from "./limits.ts";
 import type { RealTimer } from "./real-timers.ts";
+import type { TestCluster } from "./test-time.ts";
 
 type FindPlace = () => string | undefined;
 
@@ -21,13 +21,13 @@ const USE_GLOBAL_TIMERS = "Use the global setTimeout or setInterval, which follo
 const MOCK_IT = "Await it before the clock advances, or replace it with fetch or a mock.";
 
 export class UntrackedWork {
-  readonly #cluster: EmulatedCluster;
+  readonly #cluster: TestCluster;
   readonly #ended: AbortSignal;
   readonly #warnings = new Set<string>();
   /** Of the latest tracked work of each name. */
   readonly #placesOfTracked = new Map<string, FindPlace>();
 
-  constructor(cluster: EmulatedCluster, ended: AbortSignal) {
+  constructor(cluster: TestCluster, ended: AbortSignal) {
     this.#cluster = cluster;
     this.#ended = ended;
   }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createCluster } from "./create-cluster.ts";
+import { createCluster } from "../emulated/create-cluster.ts";
 
 const DAY_MS = 86_400_000;
 

@@ -7,9 +7,9 @@ import type { WallMs } from "@kvorum/base";
 import { firstDueAtMs, isLongPoll, type Operation, queueReadyAtMs } from "@kvorum/kv";
 import { findLeader, IDLE_AFTER_BOUNDED_READ_MS, type ReplicaStatus, UNREAD_AFTER_MS } from "@kvorum/replica";
 import { SESSION_IDLE_MS } from "@kvorum/sdk/remote";
+import type { SimCluster } from "../simulated/sim-cluster.ts";
+import type { VirtualTime } from "../simulated/virtual-time.ts";
 import { JUMP } from "./limits.ts";
-import type { SimCluster } from "./sim-cluster.ts";
-import type { VirtualTime } from "./virtual-time.ts";
 
 export interface IdleStretch {
   /** Until the next expiry or message; infinite without one. */

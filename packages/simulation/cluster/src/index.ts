@@ -1,0 +1,13 @@
+export type { LinkDirection } from "@kvorum/cluster/portable";
+export { type CreateClusterOptions, createCluster } from "./emulated/create-cluster.ts";
+export type { ClientOptions, EmulatedCluster } from "./emulated/emulated-cluster.ts";
+export type { ClusterListener, SimMessage, TrafficObserver } from "./simulated/cluster-listener.ts";
+export type { ClockSettings } from "./simulated/datacenter-clock.ts";
+export type { DatacenterStatus, ObservedDatacenter } from "./simulated/datacenter-status.ts";
+export type { SimClient } from "./simulated/sim-client.ts";
+export { createSimCluster, SimCluster, type SimClusterOptions } from "./simulated/sim-cluster.ts";
+export type { SimDatacenter } from "./simulated/sim-datacenter.ts";
+export type { SimDisk } from "./simulated/sim-disk.ts";
+export { createSimFileDisk } from "./simulated/sim-file-disk.ts";
+export { createOperator } from "./simulated/sim-operator.ts";
+export { VirtualTime } from "./simulated/virtual-time.ts";
