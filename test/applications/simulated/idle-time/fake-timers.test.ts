@@ -1,4 +1,5 @@
 // An application's timers fire as often and in the same order as under fake timers, and its real work takes no time.
+// A mock of `fetch` may sleep or never answer, and the cluster may close at a tick.
 // The oracle is @sinonjs/fake-timers with a Map as the store, where real work is a resolved promise.
 import { once } from "node:events";
 import { createServer } from "node:http";
@@ -9,7 +10,8 @@ import type { DenoKv } from "@kvorum/host/open-kv";
 import { realTime } from "@kvorum/runtime";
 import { seedsOf } from "@kvorum/runtime/testing";
 import { createClock } from "@sinonjs/fake-timers";
-import { afterAll, expect, test, vi } from "vitest";
+import type { EmulatedCluster } from "kvorum/testing";
+import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { drawApplication } from "./draw-application.ts";
 import { type Platform, runApplication } from "./run-application.ts";
 
@@ -27,20 +29,36 @@ const { createCluster, routeOpenKv }: typeof import("kvorum/testing") = await im
     : pathToFileURL(join(KVORUM_CHECKOUT, "packages/kvorum/dist/testing.js")).href
 );
 
-const mock = createServer((request, response) => {
-  const { pathname, searchParams } = new URL(request.url ?? "", "http://mock");
+const server = createServer((request, response) => {
+  const { pathname, searchParams } = new URL(request.url ?? "", "http://server");
   const answer = (): unknown => response.end(searchParams.get("text")?.toUpperCase());
   pathname === "/slow" ? realTime.setTimeout(answer, SLOW_RESPONSE_MS) : answer();
 });
-await once(mock.listen(0, "127.0.0.1"), "listening");
-afterAll(() => void mock.close());
-const MOCK_URL = `http://127.0.0.1:${(mock.address() as AddressInfo).port}`;
+await once(server.listen(0, "127.0.0.1"), "listening");
+afterAll(() => void server.close());
+const SERVER_URL = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 // The first request loads the HTTP client, which on a busy machine takes longer than the clock waits.
-await (await fetch(MOCK_URL)).text();
+await (await fetch(SERVER_URL)).text();
+
+const realFetch = fetch;
+const mockedAnswers = new Map<string, () => Promise<string>>();
+
+function installMock(): void {
+  globalThis.fetch = async (url) => {
+    const answer = mockedAnswers.get(String(url));
+    return answer === undefined ? await realFetch(url) : new Response(await answer());
+  };
+}
+
+async function fetchFromMock(answer: () => Promise<string>): Promise<string> {
+  const url = `https://mock.invalid/${mockedAnswers.size}`;
+  mockedAnswers.set(url, answer);
+  return await (await fetch(url)).text();
+}
 
 async function perform(...[effect, input]: Parameters<Platform["perform"]>): Promise<string> {
   if (effect === "fetch" || effect === "slow fetch") {
-    return await (await fetch(`${MOCK_URL}/${effect === "fetch" ? "" : "slow"}?text=${input}`)).text();
+    return await (await fetch(`${SERVER_URL}/${effect === "fetch" ? "" : "slow"}?text=${input}`)).text();
   }
   if (effect === "worker") {
     const worker = new (process.getBuiltinModule("node:worker_threads").Worker)(WORKER, { eval: true, execArgv: [] });
@@ -57,7 +75,7 @@ async function perform(...[effect, input]: Parameters<Platform["perform"]>): Pro
   return input.toUpperCase();
 }
 
-function onCluster(kv: DenoKv, advance: Platform["advance"]): Platform {
+function onCluster(cluster: EmulatedCluster, region: string, kv: DenoKv): Platform {
   return {
     now: () => Date.now(),
     setTimeout: (callback, delayMs) => setTimeout(callback, delayMs),
@@ -69,11 +87,18 @@ function onCluster(kv: DenoKv, advance: Platform["advance"]): Platform {
       Reflect.get(globalThis, "Deno").cron(name, schedule, { signal }, job);
     },
     perform,
+    fetchFromMock,
     set: (key, value) => kv.set([key], value),
     enqueue: (message, delay) => kv.enqueue(message, { delay }),
     listen: (handler) => void kv.listenQueue(async (message) => void (await handler(String(message)))),
     list: async () => Object.fromEntries(await Array.fromAsync(kv.list({ prefix: [] }), (it) => [it.key[0], it.value])),
-    advance,
+    advance: (durationMs) => cluster.advance(durationMs),
+    cutOff: () => (cluster.topology.regions.length > 1 ? cluster.partition(region) : cluster.pause(region)),
+    close: async (by) => {
+      await (by === "close" ? cluster.close() : cluster[Symbol.asyncDispose]());
+      // The reactions to the calls that the close has ended.
+      await new Promise((resolve) => setImmediate(resolve));
+    },
   };
 }
 
@@ -92,6 +117,7 @@ function onFakeTimers(startMs: number): Platform {
       schedule();
     },
     perform: async (_, input) => input.toUpperCase(),
+    fetchFromMock: (answer) => answer(),
     set: async (key, value) => data.set(key, value),
     enqueue: async (message, delayMs) => clock.setTimeout(() => listener(message), delayMs),
     listen: (handler) => {
@@ -99,6 +125,8 @@ function onFakeTimers(startMs: number): Platform {
     },
     list: async () => Object.fromEntries(data),
     advance: (durationMs) => clock.tickAsync(durationMs),
+    cutOff: () => {},
+    close: async () => {},
   };
 }
 
@@ -109,13 +137,20 @@ test.each(seedsOf("KVORUM_IDLE_SEEDS", "1..12"))(
     const application = drawApplication(seed);
     await using cluster = await createCluster(application.topology, { seed, startDate: application.startDate });
     const expected = await runApplication(application, onFakeTimers(cluster.wallNowMs));
-    routeOpenKv(cluster, { virtualTime: true });
+    const { regions, primaryRegion } = cluster.topology;
+    const region = application.close?.isCutOff ? (regions.at(-1)?.region ?? "") : primaryRegion;
+    onTestFinished(() => void Object.assign(globalThis, { fetch: realFetch }));
+    if (application.installsMock === "before the routing") {
+      installMock();
+    }
+    routeOpenKv(cluster, { region, virtualTime: true });
+    if (application.installsMock === "after the routing") {
+      installMock();
+    }
     using kv: DenoKv = await Reflect.get(globalThis, "Deno").openKv();
-    const found = await runApplication(
-      application,
-      onCluster(kv, (durationMs) => cluster.advance(durationMs)),
-    );
+    const found = await runApplication(application, onCluster(cluster, region, kv));
     expect(found, JSON.stringify(application)).toEqual(expected);
-    expect(warnings.mock.calls).toEqual([]);
+    const hasSilentMock = application.tasks.some(({ effect }) => effect === "silent mock");
+    expect(warnings.mock.calls.filter(([it]) => !(hasSilentMock && /a fetch that had not ended/.test(it)))).toEqual([]);
   },
 );
