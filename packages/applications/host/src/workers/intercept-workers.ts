@@ -24,6 +24,9 @@ const NODE_EVENTS = new Map<unknown, "message" | "exit" | "other">([
   ["error", "other"],
   ["online", "other"],
 ]);
+/** "use strict" after only white space, comments and other directives. */
+const STRICT_PROLOGUE =
+  /^(?:\s|\/\/.*[\r\n]|\/\*(?:[^*]|\*(?!\/))*\*\/|(?:"[^"\n]*"|'[^'\n]*')(?:\s*;)?)*?(["'])use strict\1/;
 const IS_DENO = "deno" in process.versions;
 
 /** By worker, and by each port whose other end a worker has. They outlive a test, as a module's pool does. */
@@ -125,14 +128,12 @@ function startNodeWorker(construct: Construct, values: readonly unknown[]): Star
     return number;
   };
   const source = probeSource(null);
-  // Node preloads nothing before `eval`. One line after any directive keeps the code's mode and its line numbers.
-  const withProbe = (prologue: string): string => `${prologue};(0, eval)(${JSON.stringify(source)});`;
   const execArgv = [`--import=${moduleOf(source)}`, ...(options.execArgv ?? process.execArgv)];
   setEnvironmentData(PROBE_KEY, pings);
   try {
     const worker =
       options.eval && typeof file === "string"
-        ? construct([file.replace(/^(?:#!.*\n)?(?:\s*["']use strict["'])?/, withProbe), options])
+        ? construct([prependProbe(file, source), options])
         : construct([file, { ...options, execArgv }]);
     return { worker, ping };
   } catch (error) {
@@ -144,6 +145,13 @@ function startNodeWorker(construct: Construct, values: readonly unknown[]): Star
   } finally {
     setEnvironmentData(PROBE_KEY, undefined);
   }
+}
+
+/** Node preloads nothing before `eval`. The probe adds no line, and repeats a "use strict" that it displaces from the start. */
+function prependProbe(code: string, probe: string): string {
+  const hashbang = /^#!.*\r?\n/.exec(code)?.[0] ?? "";
+  const body = code.slice(hashbang.length);
+  return `${hashbang}${STRICT_PROLOGUE.test(body) ? '"use strict";' : ""}(0, eval)(${JSON.stringify(probe)});${body}`;
 }
 
 /** Deno preloads nothing into a worker, so a wrapper module imports the probe and then the worker's module. */
