@@ -1,28 +1,7 @@
 // The clock of kvorum/testing in a user's process, on Node and on Deno: real work, its warnings, and other fake timers.
 import { expect, test } from "vitest";
-import { Project, RUNTIMES, type Runtime } from "./project.ts";
-
-const HEAD = `import { createCluster, routeOpenKv } from "kvorum/testing"; import http from "node:http";
-  const DAY_MS = 86_400_000, sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
-  async function serve(handle) {
-    const server = http.createServer(async (request, response) => response.end(await handle(request.url)));
-    await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
-    return "http://127.0.0.1:" + server.address().port;
-  }
-  const text = async (url, options) => await (await fetch(url, options)).text();
-  await text(await serve(() => "loads the HTTP client"));
-  const cluster = await createCluster("local");`;
-
-/** The program's lines are numbered from 1. */
-async function run(runtime: Runtime, program: string, imports = ""): Promise<{ result: unknown; warnings: string[] }> {
-  using project = new Project({
-    "main.mjs": `${imports}${HEAD.replaceAll("\n", "")}${program}; console.log(JSON.stringify(result)); process.exit();`,
-  }).install();
-  const { stdout, stderr } = await project.run([runtime, ...(runtime === "deno" ? ["run", "-A"] : []), "main.mjs"]);
-  expect(stdout, stderr).not.toBe("");
-  const warnings = stderr.matchAll(/^kvorum: (\S+): the cluster's clock may have overtaken (.*?)\. /gm);
-  return { result: JSON.parse(stdout), warnings: [...warnings].map(([, place, name]) => `${place} ${name}`) };
-}
+import { RUNTIMES } from "./project.ts";
+import { runTest } from "./run-test.ts";
 
 test.for(RUNTIMES)("%s: a job's fetch reaches a server that needs the cluster and a timer", async (runtime) => {
   const program = `routeOpenKv(cluster, { virtualTime: true });
@@ -34,7 +13,7 @@ test.for(RUNTIMES)("%s: a job's fetch reaches a server that needs the cluster an
       result.push(rate + new Date().toISOString().slice(7, 19));
     });
     await cluster.advance(3 * DAY_MS)`;
-  expect(await run(runtime, program)).toEqual({
+  expect(await runTest(runtime, program)).toEqual({
     result: ["rate-15T06:00:03", "rate-16T06:00:03", "rate-17T06:00:03"],
     warnings: [],
   });
@@ -53,7 +32,7 @@ test.for(RUNTIMES.flatMap((runtime) => ["before", "after"].map((order) => [runti
       ${order === "before" ? mock + route : route + mock}
       Deno.cron("rates", "0 6 * * *", async () => void result.push(await text("https://api.invalid")));
       await cluster.advance(3 * DAY_MS)`;
-    expect(await run(runtime, program)).toEqual({
+    expect(await runTest(runtime, program)).toEqual({
       result: ["/2023-11-15T06+80", "/2023-11-16T06+80", "/2023-11-17T06+80"],
       warnings: [],
     });
@@ -64,7 +43,7 @@ test("a mock of fetch may return an object that is no Response", async () => {
   const program = `globalThis.fetch = async () => ({ text: () => "rate" });
     routeOpenKv(cluster, { virtualTime: true });
     const result = await text("https://api.invalid")`;
-  expect(await run("node", program)).toEqual({ result: "rate", warnings: [] });
+  expect(await runTest("node", program)).toEqual({ result: "rate", warnings: [] });
 });
 
 test.for(RUNTIMES)("%s: another job's calls do not overtake a fetch", async (runtime) => {
@@ -76,7 +55,7 @@ test.for(RUNTIMES)("%s: another job's calls do not overtake a fetch", async (run
       result.push(await text(mock), Date.now() - startMs);
     }, DAY_MS + 5);
     await cluster.advance(2 * DAY_MS)`;
-  expect(await run(runtime, program)).toEqual({ result: ["rate", 0], warnings: [] });
+  expect(await runTest(runtime, program)).toEqual({ result: ["rate", 0], warnings: [] });
 });
 
 test.for(RUNTIMES)(
@@ -87,7 +66,7 @@ test.for(RUNTIMES)(
     setInterval(() => fetch(mock + "/" + result.length, { signal: AbortSignal.timeout(5_000) })
       .then((response) => result.push(response.status), (error) => result.push(error.name)), DAY_MS);
     await cluster.advance(3 * DAY_MS)`;
-    expect(await run(runtime, program)).toEqual({
+    expect(await runTest(runtime, program)).toEqual({
       result: ["TimeoutError", 200, 200],
       warnings: ["main.mjs:3 a fetch that had not ended after 2s of real time"],
     });
@@ -106,7 +85,7 @@ test.for(RUNTIMES)("%s: work that a wait may have overtaken gets one warning wit
   const imports =
     `import promises, { setTimeout as delay } from "node:timers/promises"; import timers from "node:timers";
     import { spawn } from "node:child_process";`.replace("\n", "");
-  expect((await run(runtime, program, imports)).warnings.toSorted()).toEqual([
+  expect((await runTest(runtime, program, imports)).warnings.toSorted()).toEqual([
     "main.mjs:3 a sleep of node:timers/promises",
     "main.mjs:4 a sleep of node:timers/promises",
     "main.mjs:5 a timer of node:timers",
@@ -121,7 +100,7 @@ test("a worker that sleeps for longer than the clock waits gets a warning", asyn
     const worker = new threads.Worker(code, { eval: true }), result = null;
     setTimeout(() => worker.postMessage(1), DAY_MS);
     await cluster.advance(2 * DAY_MS)`;
-  const { warnings } = await run("node", program, 'import threads from "node:worker_threads";');
+  const { warnings } = await runTest("node", program, 'import threads from "node:worker_threads";');
   expect(warnings).toEqual(["main.mjs:4 a worker"]);
 });
 
@@ -134,7 +113,7 @@ test.for(RUNTIMES)("%s: work that the test has awaited gets no warning", async (
     await text(own);
     await cluster.advance(DAY_MS)`;
   const imports = 'import promises from "node:timers/promises"; import timers from "node:timers";';
-  expect(await run(runtime, program, imports)).toEqual({ result: "slept", warnings: [] });
+  expect(await runTest(runtime, program, imports)).toEqual({ result: "slept", warnings: [] });
 });
 
 const MOCKS = {
@@ -164,5 +143,73 @@ test.for(Object.entries(MOCKS))("a closed cluster leaves no clock behind, in any
   // A clock that is left behind would make a sleep last forever.
   const deadline =
     'setTimeout(() => process.exit(), 30_000); import { setTimeout as delay } from "node:timers/promises";';
-  expect((await run("node", program, `${imports}${deadline}`)).result).toEqual([true, true, true, true]);
+  expect((await runTest("node", program, `${imports}${deadline}`)).result).toEqual([true, true, true, true]);
+});
+
+test.for(RUNTIMES)(
+  "%s: a close removes a stub of fetch that was set after the routing, and puts back no removed mock",
+  async (runtime) => {
+    const program = `const result = [];
+    for (const order of ["route stub close", "stub route reset close", "route stub close reset", "stub route reset close", "stub route stub close"]) {
+      const cluster = await createCluster("local"), saved = [];
+      const steps = {
+        route: () => routeOpenKv(cluster, { virtualTime: true }), close: () => cluster.close(),
+        stub: () => { const name = "stub " + saved.push(fetch); globalThis.fetch = async () => new Response(name); },
+        reset: () => void (globalThis.fetch = saved.pop()),
+      };
+      for (const step of order.split(" ")) await steps[step]();
+      result.push(await text("data:,real"));
+    }`;
+    expect((await runTest(runtime, program)).result).toEqual(["real", "real", "real", "real", "stub 1"]);
+  },
+);
+
+const THREADS = 'import threads from "node:worker_threads"; import { once } from "node:events";';
+
+test.for([
+  ["a sleep", "for (;;);", "await sleep(1_000); await worker.terminate()"],
+  ["advance()", "for (;;);", "setTimeout(() => worker.terminate(), 1_000); await cluster.advance(DAY_MS)"],
+  [
+    "advance(), although the worker reports progress",
+    "for (let at = 0; ; ) if (Date.now() > at + 20) require('node:worker_threads').parentPort.postMessage(at = Date.now());",
+    "setTimeout(() => worker.terminate(), 1_000); await cluster.advance(DAY_MS)",
+  ],
+])("a timer ends a runaway worker before the clock gives up on it, during %s", async ([, code, wait]) => {
+  // The real timer is due before the limit of 20 s, however slow the machine is.
+  const program = `let result = "terminated";
+    setTimeout(() => (result = "still waiting"), 19_000);
+    routeOpenKv(cluster, { virtualTime: true });
+    const worker = new threads.Worker(${JSON.stringify(code)}, { eval: true });
+    ${wait}`;
+  expect(await runTest("node", program, THREADS)).toEqual({ result: "terminated", warnings: [] });
+});
+
+test("a long computation in a worker meets a timeout that it would meet in real time", { tags: ["full"] }, async () => {
+  const program = `routeOpenKv(cluster, { virtualTime: true });
+    const code = "for (const end = Date.now() + 4_000; Date.now() < end; ); require('node:worker_threads').parentPort.postMessage('done')";
+    const answer = once(new threads.Worker(code, { eval: true }), "message");
+    const [result] = await Promise.all([Promise.race([answer, sleep(60_000)]), cluster.advance(DAY_MS)])`;
+  expect(await runTest("node", program, THREADS)).toEqual({ result: ["done"], warnings: [] });
+});
+
+test("an eval worker has the mode and the line numbers that it has without kvorum", async () => {
+  const prologues = [
+    '"use strict";',
+    "// a comment\r\n'use strict'\n",
+    '/* a\n * comment **/ "use strict";',
+    '#!/usr/bin/env node\n// a comment\n"use client"; "use strict";',
+    '// "use strict";\n',
+    '/* a */ 0; /* b */ "use strict";',
+    "",
+  ];
+  const report = `require("node:worker_threads").parentPort.postMessage(
+    [(function () { return this === undefined; })(), /:(\\d+):\\d+/.exec(new Error().stack)[1]])`;
+  const program = `const codes = ${JSON.stringify(prologues.map((it) => it + report))};
+    const observe = () => Promise.all(codes.map(async (code) => (await once(new threads.Worker(code, { eval: true }), "message"))[0]));
+    const result = { expected: await observe() };
+    routeOpenKv(cluster, { virtualTime: true });
+    result.found = await observe()`;
+  const { expected, found } = Object((await runTest("node", program, THREADS)).result);
+  expect(expected.map(([isStrict]: boolean[]) => isStrict)).toEqual([true, true, true, true, false, false, false]);
+  expect(found).toEqual(expected);
 });

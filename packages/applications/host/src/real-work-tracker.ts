@@ -7,13 +7,13 @@ export interface RealWork {
   readonly kind: "computation" | "local" | "fetch";
   /** Of a `fetch`: settles the result without waiting for the body, which may have no end. */
   readonly release?: () => void;
+  /** A worker may be in an endless loop. The same object is tracked again after each of the worker's events. */
+  readonly mayBeEndless?: boolean;
 }
 
 export interface RealWorkTracker {
   /** Runs `work` with the real clock, and without tracking what the runtime calls in turn. */
   outside<T>(work: () => T): T;
-  /** Starts a `fetch` that `track` gets next. Default: `outside`. The function may be a mock that the tool has found in place. */
-  startFetch?<T>(work: () => T): T;
   /**
    * No timeout may overtake the work. A tool may stop waiting for a `fetch`, whose server may need virtual time, by `work.release`.
    * @returns a promise with the result of `result`

@@ -222,24 +222,30 @@ function interceptStreams(intercept: Track): void {
 }
 
 /** The work includes the body, so that the application reads it from memory. */
-export function interceptFetch(intercept: Track): void {
+function interceptFetch(intercept: Track): void {
   intercept(globalThis, "fetch", (tracker, { values: [target], real }) => {
     const isRemote = /^https?:/i.test(target instanceof Request ? target.url : String(target));
     const released = Promise.withResolvers<void>();
     const receive = async (): Promise<unknown> => {
-      // A mock may return anything, such as an object with only `ok` and `json`.
-      const response = (await real()) as Partial<Response> | undefined;
-      const copy = response?.bodyUsed === false ? response.clone?.().body?.getReader?.() : undefined;
-      // That ends the loop. The application gets the errors of a body when it reads it.
-      released.promise.then(() => copy?.cancel()).catch(() => {});
-      while ((await copy?.read().catch(() => undefined))?.done === false) {}
+      const response = await real();
+      await readBodyAhead(response, released.promise);
       return response;
     };
     const work: RealWork = isRemote
       ? { name: "fetch", kind: "fetch", release: released.resolve }
       : { name: "fetch", kind: "local" };
-    return tracker.track(work, isRemote && tracker.startFetch ? tracker.startFetch(receive) : tracker.outside(receive));
+    return tracker.track(work, tracker.outside(receive));
   });
+}
+
+/** Resolves when the body of a response is in memory, or when `released` does. */
+export async function readBodyAhead(result: unknown, released: Promise<void>): Promise<void> {
+  // A mock may return anything, such as an object with only `ok` and `json`.
+  const response = result as Partial<Response> | undefined;
+  const copy = response?.bodyUsed === false ? response.clone?.().body?.getReader?.() : undefined;
+  // That ends the loop. The application gets the errors of a body when it reads it.
+  released.then(() => copy?.cancel()).catch(() => {});
+  while ((await copy?.read().catch(() => undefined))?.done === false) {}
 }
 
 function interceptMessages(intercept: Track, deno: Record<string, { prototype: object }> | undefined): void {

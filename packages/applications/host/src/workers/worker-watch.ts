@@ -7,7 +7,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import process from "node:process";
 import { realTime } from "@kvorum/runtime";
 import { WORKER_ANSWER_MS_MAX, WORKER_BUSY_CPU_SHARE, WORKER_QUIET_MS, WORKER_WAIT_MS_MAX } from "../limits.ts";
-import type { RealWorkTracker } from "../real-work-tracker.ts";
+import type { RealWork, RealWorkTracker } from "../real-work-tracker.ts";
 import type { Pong } from "./probe.ts";
 
 /** The waits that were in vain, for all workers of one module. Repeating them would make every operation slow. */
@@ -35,10 +35,13 @@ export class WorkerWatch {
   /** Counts what may have changed the worker's state. */
   #changes = 0;
   #giveUpAtMs = 0;
+  /** Since the application last gave it something to do. */
+  #work: RealWork;
   readonly #sleepers = new Set<() => void>();
 
   constructor(worker: WatchedWorker) {
     this.#worker = worker;
+    this.#work = { name: worker.name, kind: "local", mayBeEndless: true };
   }
 
   onStart(tracker: RealWorkTracker): void {
@@ -94,6 +97,7 @@ export class WorkerWatch {
 
   #track(tracker: RealWorkTracker): void {
     this.#giveUpAtMs = realTime.nowMs() + WORKER_WAIT_MS_MAX;
+    this.#work = { ...this.#work };
     this.#onChange();
     // Another tracker takes over, since the earlier one may belong to a run that has ended.
     if (this.#wait?.tracker !== tracker) {
@@ -105,7 +109,7 @@ export class WorkerWatch {
   #trackNext(wait: { readonly tracker: RealWorkTracker }): void {
     const { tracker } = wait;
     const next = tracker.outside(() => this.#untilEventOrIdle(wait));
-    void tracker.track({ name: this.#worker.name, kind: "local" }, next).then((changes) => {
+    void tracker.track(this.#work, next).then((changes) => {
       if (this.#wait !== wait) {
         return;
       }

@@ -46,6 +46,7 @@ export class EmulatedCluster extends FaultCalls<void> {
   readonly #clients: Kv[] = [];
   readonly #clientNames = new Set<string>();
   readonly #closing = new AbortController();
+  readonly #closed = new AbortController();
 
   /** @internal Use createCluster(). */
   constructor(cluster: SimCluster, testTime: TestTime | null) {
@@ -77,6 +78,11 @@ export class EmulatedCluster extends FaultCalls<void> {
     return this.#closing.signal;
   }
 
+  /** @internal Aborted when close() has let the background work finish. */
+  get closed(): AbortSignal {
+    return this.#closed.signal;
+  }
+
   /** The leader of the latest term in the latest epoch; null if there is none. */
   get leader(): string | null {
     return findLeader(this.status)?.datacenter ?? null;
@@ -100,15 +106,15 @@ export class EmulatedCluster extends FaultCalls<void> {
       // So that a test can tell which datacenter serves a region.
       seeds: this.topology.regions.flatMap(({ datacenters }) => datacenters.slice(0, 1)),
       name: name === undefined ? "unnamed" : this.#newClientName(name),
-      intercept: this.testTime?.createInterceptor(),
+      intercept: this.testTime?.createInterceptor(() => kv.acceptsCalls),
       idleClock: this.testTime?.clock,
     });
-    const kv = new Kv({ submitter, consistency, timeoutMs, database, audit });
+    const kv: Kv = new Kv({ submitter, consistency, timeoutMs, database, audit });
     this.#clients.push(kv);
     return kv;
   }
 
-  /** Advances time. Virtual time needs no real waiting, and jumps over idle stretches. Timers that are due at the end have fired. */
+  /** Advances time by `durationMs`. Virtual time needs no real waiting, and jumps over idle stretches. Timers that are due at the end have fired. */
   async advance(durationMs: number): Promise<void> {
     await this.#time.advance(durationMs);
   }
@@ -127,7 +133,11 @@ export class EmulatedCluster extends FaultCalls<void> {
   /** Calls back when `nowMs` reaches `atMs`. Unlike sleepUntil, it does not advance time. @returns a function that cancels it */
   callAt(atMs: number, callback: () => void): () => void {
     return this.#time.clock.callAt(createInstantMs(atMs), () => {
+      if (this.closing.aborted) {
+        return;
+      }
       this.#cluster.time.yieldToCaller();
+      this.testTime?.background.timerFired();
       // An exception must not stop the cluster.
       void Promise.resolve().then(callback);
     });
@@ -219,13 +229,22 @@ export class EmulatedCluster extends FaultCalls<void> {
     return lost;
   }
 
-  /** Shuts the cluster down; calls in flight fail. Idempotent. */
-  close(): Promise<void> {
+  /**
+   * Shuts the cluster down. Calls that began during a wait or in a timer finish first, or never settle if they cannot. Any other call
+   * that is still in flight then fails. Idempotent.
+   */
+  async close(): Promise<void> {
+    const finishing = this.testTime?.close();
     this.#closing.abort();
+    // Without background work, even a test that does not await the close gets its globals back at once.
+    if (finishing !== undefined) {
+      await finishing;
+    }
+    this.#closed.abort();
     for (const kv of this.#clients) {
       kv[Symbol.dispose]();
     }
-    return this.#cluster.close();
+    await this.#cluster.close();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -1,7 +1,7 @@
 // Tells the code that was running when a `fetch` began from the code that the fetch has caused: the handler of a server in this process.
 // The first must wait for the response, and the second needs its timers to produce one.
 //
-// Each fetch begins a new period. Code that a timer, a call or tracked work resumes keeps the period in which that was started. Any
+// Each hold for a fetch begins a new period. Code that a timer, a call or tracked work resumes keeps the period in which that was started. Any
 // other code was resumed by the outside world, such as a request, and belongs to the latest period. An async context cannot tell them
 // apart: a handler inherits that of the code that started its server.
 import { reactions } from "../simulated/virtual-time.ts";
@@ -15,17 +15,6 @@ export class Causes {
   /** Of the calling code. */
   get period(): number {
     return this.#resumedPeriod ?? this.#latestPeriod;
-  }
-
-  /** Runs a mock of `fetch`, whose timers belong to the period that the next `fetchStarted` begins, like those of a server. */
-  runInNextPeriod<T>(work: () => T): T {
-    const resumedPeriod = this.#resumedPeriod;
-    this.#resumedPeriod = this.#latestPeriod + 1;
-    try {
-      return work();
-    } finally {
-      this.#resumedPeriod = resumedPeriod;
-    }
   }
 
   /** The calling code stays in its period until the end of this tick. @returns the period that has ended */

@@ -5,6 +5,7 @@ import { type ApplicationClock, ApplicationTimers, type Timer } from "@kvorum/ho
 import { realTime } from "@kvorum/runtime";
 import { TIMER_PLAN_AFTER_MS, TIMER_SKIP_AFTER_MS, TIMER_SKIP_STEP } from "./limits.ts";
 import type { TestCluster } from "./test-time.ts";
+import { findCurrentFetch } from "./tracked-fetch.ts";
 
 interface PendingTimer {
   readonly atMs: number;
@@ -64,18 +65,31 @@ export class ClusterClock implements ApplicationClock {
     };
   }
 
+  /** The next skip begins only after its usual delay. */
+  endSkip(): void {
+    this.#skipping?.abort();
+  }
+
   #callAfter(delayMs: number, callback: () => void, timer: Timer): () => void {
     const { testTime, nowMs } = this.#cluster;
     const pending = { atMs: nowMs + delayMs, period: testTime?.causes.period ?? 0 };
+    const fetch = findCurrentFetch();
     const fire = (): void => {
       testTime?.causes.resume(pending.period);
+      fetch?.timerFired();
+      // Its server may now answer a fetch, which a skip to the timer of a later fetch would overtake.
+      if (this.#holds.size > 0 && [...this.#holds].some(({ lastPeriod }) => lastPeriod < pending.period)) {
+        this.endSkip();
+      }
       callback();
     };
     const cancel = this.#cluster.callAt(pending.atMs, fire);
     this.#pending.set(timer, pending);
+    const resumeFetch = fetch?.timerStarted(timer);
     return () => {
       this.#pending.delete(timer);
       cancel();
+      resumeFetch?.();
     };
   }
 
@@ -120,10 +134,12 @@ export class ClusterClock implements ApplicationClock {
     const stepMs = Math.max(TIMER_SKIP_STEP.msMin, skippedMs * TIMER_SKIP_STEP.share);
     const atMs = Math.min(nextAtMs, cluster.nowMs + stepMs);
     this.#skipping?.abort();
-    this.#skipping = new AbortController();
-    const { signal } = this.#skipping;
-    await (cluster.testTime?.skipUntil(atMs, signal) ?? cluster.sleepUntil(atMs, signal));
-    if (atMs < nextAtMs && !signal.aborted) {
+    const skipping = new AbortController();
+    this.#skipping = skipping;
+    await (cluster.testTime?.skipUntil(atMs, skipping) ?? cluster.sleepUntil(atMs, skipping.signal));
+    if (skipping.signal.aborted) {
+      this.#planSoon(0);
+    } else if (atMs < nextAtMs) {
       this.#planSoon(skippedMs + stepMs);
     }
   }

@@ -18,6 +18,14 @@ export const TIMER_SKIP_STEP = { msMin: 60_000, share: 0.25 } as const;
 export const FETCH_WAIT_AFTER_STALL_MS_MAX = 200;
 /** Real time for which KV calls wait for a `fetch` that did not cause them. Below the fetch's own limit, since it may need them. */
 export const CALLS_WAIT_FOR_FETCH_MS_MAX = 1_000;
+/** Real time for which consecutive fetches hold a wait at one instant. A loop that polls a server has no end. */
+export const FETCHES_WAIT_MS_MAX = 10_000;
+/** Real time for which the clock stands still for a worker, before it follows real time. Test runners give up after 5 s. */
+export const WORKER_SUSPENSION_MS_MAX = 3_000;
+/** The steps in which the clock then follows real time. */
+export const WORKER_PACE_STEP_MS = 20;
+/** How long a close lets background work continue: on the clock, a call's default timeout; in real time, as long as for a `fetch`. */
+export const CLOSE_WAIT_MAX = { virtualMs: 5_000, realMs: 2_000 } as const;
 /** Iterations of the event loop for which a chain of `setImmediate` holds a wait. A longer one is polling, perhaps for a timer. */
 export const IMMEDIATES_AWAITED_MAX = 100;
 /** Virtual time that may pass during untracked work of unknown length, such as a request, before the test is warned. */

@@ -1,23 +1,28 @@
 // The time that a test sees on a virtual-time cluster. The files of this directory use these terms:
 //
-// wait        The test's `advance`, `sleepUntil` or `until`. It advances the clock to its end. KV calls in flight advance the clock too.
+// wait        The test's `advance`, `sleepUntil` or `until`. It advances the clock to its end, and ends there whatever is in flight.
+//             KV calls advance the clock too.
 // skip        Advances the clock to the next timer of an application that only sleeps, after some real time (cluster-clock.ts).
 // jump        During a wait or a skip, passes over idle time without simulating it (idle-jumps.ts).
 // hold        Stops the waits for real work that may itself need the clock, such as a `fetch`. Calls and skips continue.
 // suspension  Stops the whole simulation for real work, so calls stand still too.
 // period      Numbers the stretches between the starts of fetches. While a fetch is in flight, the timers and calls of earlier
 //             periods wait for it. Those of later periods may be its server's, and advance the clock (causes.ts).
+// background  Work that no code of the test awaits, such as the call of an interval's last tick (background-work.ts).
 import { addMs } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
+import { realTime } from "@kvorum/runtime";
 import { LOOK_INTERVAL_MS } from "../simulated/limits.ts";
 import type { SimClientOptions } from "../simulated/sim-client.ts";
 import type { SimCluster } from "../simulated/sim-cluster.ts";
 import { Sleepers } from "../simulated/sleepers.ts";
 import type { VirtualTime } from "../simulated/virtual-time.ts";
+import { BackgroundWork } from "./background-work.ts";
 import { Causes } from "./causes.ts";
 import { IdleJumps } from "./idle-jumps.ts";
 import { IdleDetector } from "./idle-stretch.ts";
 import { JumpingClock } from "./jumping-clock.ts";
+import { CLOSE_WAIT_MAX } from "./limits.ts";
 
 /** What an application's clock uses of an EmulatedCluster. */
 export interface TestCluster {
@@ -25,6 +30,7 @@ export interface TestCluster {
   readonly testTime: TestTime | null;
   readonly nowMs: number;
   readonly wallNowMs: number;
+  readonly closing: AbortSignal;
   callAt(atMs: number, callback: () => void): () => void;
   sleepUntil(atMs: number, signal?: AbortSignal): Promise<void>;
   suspendDuring<T>(work: Promise<T>): Promise<T>;
@@ -34,18 +40,22 @@ export class TestTime {
   readonly clock: JumpingClock;
   readonly detector: IdleDetector;
   readonly causes = new Causes();
+  readonly background = new BackgroundWork(() => this.hasWaits);
   readonly #time: VirtualTime;
   readonly #jumps: IdleJumps;
   readonly #sleepers: Sleepers;
   readonly #counts = { wait: 0, skip: 0, hold: 0 };
   /** Each ends its `until` if that is over. */
   readonly #checks = new Set<() => void>();
-  /** Each resumes a wait that reached its end during a hold. */
-  readonly #overdue: (() => void)[] = [];
   /** Each ends a suspension, and has the last period whose calls do not. */
   readonly #suspensions = new Map<() => void, number>();
   /** All waits together are one foreground demand of the virtual time. Null while they do not advance it. */
   #endDemand: (() => void) | null = null;
+  /** Ends the latest skip. */
+  #skipping: AbortController | undefined;
+  #onCall: (() => (() => void) | undefined) | undefined;
+  /** Defined once the cluster closes. */
+  #close: { readonly finishing: Promise<void> | undefined } | undefined;
 
   constructor(cluster: SimCluster, time: VirtualTime) {
     const clock = new JumpingClock(time.clock);
@@ -90,15 +100,16 @@ export class TestTime {
     await this.#sleep("wait", atMs, signal);
   }
 
-  async skipUntil(atMs: number, signal: AbortSignal): Promise<void> {
+  /** @param skipping ends it early, as does the end of a wait */
+  async skipUntil(atMs: number, skipping: AbortController): Promise<void> {
+    this.#skipping = skipping;
     this.#endSuspensions(Number.POSITIVE_INFINITY);
-    await this.#sleep("skip", atMs, signal);
+    await this.#sleep("skip", atMs, skipping.signal);
   }
 
-  /** @returns whether `isDone` became true within `withinMs` */
-  async until(isDone: () => boolean, withinMs: number): Promise<boolean> {
+  /** @param done ends it early. @returns whether `isDone` became true within `withinMs` */
+  async until(isDone: () => boolean, withinMs: number, done = new AbortController()): Promise<boolean> {
     const simulated = this.#time.clock;
-    const done = new AbortController();
     const check = (): void => (isDone() ? done.abort() : undefined);
     let cancelPoll = (): void => {};
     const poll = (): void => {
@@ -114,17 +125,13 @@ export class TestTime {
   }
 
   /**
-   * Stops the test's waits for real work that may itself need the cluster. So calls still advance time.
+   * Stops the test's waits for real work that may itself need the cluster. So calls and skips still advance time.
+   * If they reach the end of a wait, that ends although the work has not.
    * @returns a function that ends the hold, to be called once
    */
   holdWaits(): () => void {
     this.#count("hold", 1);
-    return () => {
-      this.#count("hold", -1);
-      for (const resume of this.#counts.hold === 0 ? this.#overdue.splice(0) : []) {
-        resume();
-      }
-    };
+    return () => this.#count("hold", -1);
   }
 
   /** Time stands still until a skip, or a call of a period after `lastPeriod`. @returns a function that ends that earlier */
@@ -139,17 +146,53 @@ export class TestTime {
     return end;
   }
 
+  /** @param onCall runs in the async context of each KV call, and may return a function to call at its end */
+  observeCalls(onCall: () => (() => void) | undefined): void {
+    this.#onCall = onCall;
+  }
+
   /** Reports a new client's operations to the detector, and converts the ages that they carry. */
-  createInterceptor(): SimClientOptions["intercept"] {
+  createInterceptor(acceptsCalls: () => boolean): SimClientOptions["intercept"] {
     return async (operation, submit) => {
       const { period } = this.causes;
       this.#endSuspensions(period);
-      const end = this.detector.operationStarted(operation);
-      const outcome = await submit(this.#withReportedBound(operation));
-      end();
+      const ends = [this.detector.operationStarted(operation), this.#onCall?.()];
+      const submitted = submit(this.#withReportedBound(operation));
+      // Watches and listeners end without an error. The next call of a chain would throw if its handle has been closed.
+      const outcome = await (operation.kind === "watch" || operation.kind === "queue"
+        ? submitted
+        : this.background.trackCall(submitted, ({ kind }) => kind !== "failed" && acceptsCalls()));
       this.causes.resume(period);
+      for (const end of ends) {
+        end?.();
+      }
       return this.#withTrueAge(outcome);
     };
+  }
+
+  /** Lets the background work finish. The test's waits no longer reach their ends. Undefined if there is none. Idempotent. */
+  close(): Promise<void> | undefined {
+    if (this.#close === undefined) {
+      this.background.startClosing();
+      this.#close = { finishing: this.#finishBackgroundWork() };
+    }
+    return this.#close.finishing;
+  }
+
+  #finishBackgroundWork(): Promise<void> | undefined {
+    const isDone = (): boolean => !this.background.canContinue(this.#counts.hold > 0);
+    if (isDone()) {
+      this.background.endClosing();
+      return undefined;
+    }
+    const done = new AbortController();
+    const giveUp = realTime.setTimeout(() => done.abort(), CLOSE_WAIT_MAX.realMs);
+    // From now on only its signal ends a wait.
+    this.clock.callAt(this.clock.now() + CLOSE_WAIT_MAX.virtualMs, () => done.abort());
+    return this.until(isDone, CLOSE_WAIT_MAX.virtualMs, done).then(() => {
+      realTime.clearTimeout(giveUp);
+      this.background.endClosing();
+    });
   }
 
   #endSuspensions(period: number): void {
@@ -162,10 +205,15 @@ export class TestTime {
 
   #sleep(kind: "wait" | "skip", atMs: number, signal: AbortSignal | undefined): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
+    const { origin } = this.background;
     const wake = (): void => {
-      if (kind === "wait" && this.#counts.hold > 0 && signal?.aborted !== true) {
-        this.#overdue.push(() => this.#sleepers.add(atMs, signal, wake));
-        return;
+      if (kind === "wait") {
+        if (this.#close !== undefined && signal?.aborted !== true) {
+          return;
+        }
+        // A skip would take the clock past the end of the wait.
+        this.#skipping?.abort();
+        this.background.resume(origin);
       }
       this.#count(kind, -1);
       this.detector.testContinued();

@@ -2,11 +2,11 @@
 // wait reaches that timer before the work has ended, the code after the work runs too late, or after the test's assertions.
 import { formatDuration } from "@kvorum/base";
 import { captureCallSite } from "@kvorum/sdk";
-import { UNTRACKED_WORK_MS_MAX } from "./limits.ts";
+import { FETCHES_WAIT_MS_MAX, UNTRACKED_WORK_MS_MAX } from "./limits.ts";
 import type { RealTimer } from "./real-timers.ts";
 import type { TestCluster } from "./test-time.ts";
 
-type FindPlace = () => string | undefined;
+export type FindPlace = () => string | undefined;
 
 interface Work {
   readonly name: string;
@@ -57,10 +57,16 @@ export class UntrackedWork {
     this.#watch({ name, remedy, findPlace, allowedMs: 0, isOver: () => false });
   }
 
+  notePollingFetch(findPlace: FindPlace): void {
+    const name = `a fetch, since fetches had stopped it for ${formatDuration(FETCHES_WAIT_MS_MAX)} of real time`;
+    const remedy = "If a loop polls a server, let it sleep between its requests.";
+    this.#warn({ name, remedy, findPlace });
+  }
+
   #watch(work: Work, inMs = work.allowedMs): void {
     const { testTime } = this.#cluster;
     testTime?.clock.callAt(testTime.clock.now() + inMs, () => {
-      if (this.#ended.aborted || work.isOver()) {
+      if (this.#ended.aborted || this.#cluster.closing.aborted || work.isOver()) {
         return;
       }
       // Otherwise calls have advanced the clock, and they may be part of the work.
@@ -73,7 +79,7 @@ export class UntrackedWork {
   }
 
   /** Work without a line is the runtime's own. */
-  #warn({ name, remedy, findPlace }: Work): void {
+  #warn({ name, remedy, findPlace }: Pick<Work, "name" | "remedy" | "findPlace">): void {
     const place = findPlace();
     if (place !== undefined && !this.#warnings.has(place)) {
       this.#warnings.add(place);

@@ -1,0 +1,92 @@
+// A close does not fail the work that a tick has begun. An unhandled rejection would end these programs without a result.
+import { expect, test } from "vitest";
+import { RUNTIMES } from "./project.ts";
+import { runTest } from "./run-test.ts";
+
+const ADVANCE = "await remote.advance(60_000)";
+const CLOSED = "await new Promise((resolve) => setImmediate(resolve))";
+
+/** The setup, the tick's step between its two writes, the end of the test, and the steps that the tick completes. */
+const CASES = {
+  "close()": ["", "", `${ADVANCE}; await remote.close()`, 3],
+  "two closes at once": ["", "", `${ADVANCE}; await Promise.all([remote.close(), remote.close()])`, 3],
+  "a close after a call of the test": ["", "", `${ADVANCE}; await kv.get(["a"]); await remote.close()`, 3],
+  "a tick during a call of the test": ["", "", 'await remote.advance(59_990); await kv.get(["a"])', 3],
+  "a chain with a file": ["", "await readFile(import.meta.filename)", ADVANCE, 3],
+  "a chain with a fetch": ['const url = await serve(() => "rate")', "await text(url)", ADVANCE, 3],
+  "a chain with a sleep": ["", "await sleep(1)", ADVANCE, 2],
+  "a chain with a fetch that never ends": [
+    "globalThis.fetch = () => new Promise(() => {})",
+    'await fetch("/")',
+    ADVANCE,
+    2,
+  ],
+  "an endless chain": ["", 'for (;;) await kv.get(["a"])', ADVANCE, 2],
+  "a partition": ['remote.partition("asia-southeast1")', "", ADVANCE, 1],
+  "a handle that is closed first": ["", "", `${ADVANCE}; kv.close()`, 1],
+  "a routing that is disposed first": ["", "", `${ADVANCE}; routing[Symbol.dispose]()`, 1],
+} as const;
+
+test.for(RUNTIMES.flatMap((runtime) => Object.entries(CASES).map((it) => [runtime, ...it] as const)))(
+  "%s: the last tick does not fail the test: %s",
+  async ([runtime, , [setup, between, end, steps]]) => {
+    const program = `let result = 0;
+      {
+        await using remote = await createCluster("deploy");
+        ${setup};
+        const routing = routeOpenKv(remote, { region: "asia-southeast1", virtualTime: true }), kv = await Deno.openKv();
+        setInterval(async () => {
+          result++; await kv.set(["a"], 1);
+          result++; ${between}; await kv.set(["a"], 2);
+          result++;
+        }, 60_000);
+        ${end};
+      }
+      ${CLOSED}`;
+    const { result } = await runTest(runtime, program, 'import { readFile } from "node:fs/promises";');
+    expect(result).toBe(steps);
+  },
+);
+
+test("no timer fires and no wait ends while a close lets a call finish", async () => {
+  const program = `routeOpenKv(cluster, { virtualTime: true });
+    const kv = await Deno.openKv(), result = [];
+    cluster.pause("local");
+    setInterval(() => (result.push("tick"), kv.set(["a"], 1)), 1_000);
+    void cluster.until(() => false, 2_000);
+    await cluster.advance(1_000);
+    await cluster.close(); ${CLOSED}`;
+  expect(await runTest("node", program)).toEqual({ result: ["tick"], warnings: [] });
+});
+
+test.for([
+  ["at once", "", ""],
+  ["after a wait", "", "await cluster.advance(100)"],
+  ["after a sleep", "await sleep(10)", ""],
+  ["after a sleep and a wait", "await sleep(10)", "await cluster.advance(100)"],
+])("the test's own call fails at a close %s", async ([, before, after]) => {
+  const program = `routeOpenKv(cluster, { virtualTime: true });
+    cluster.pause("local"); ${before};
+    const call = cluster.client("local").get(["a"]).catch(({ name }) => name); ${after};
+    await cluster.close();
+    const result = await call`;
+  expect((await runTest("node", program)).result).toBe("BadResource");
+});
+
+test("a listener whose handler's call never settled continues on the next cluster", async () => {
+  const program = `routeOpenKv(cluster, { virtualTime: true });
+    const kv = await Deno.openKv(), result = [];
+    void kv.listenQueue(async (message) => {
+      result.push(message);
+      cluster.closing.aborted || cluster.pause("local");
+      await kv.set(["last"], message);
+    });
+    await kv.enqueue("first", { delay: 1_000 });
+    await cluster.advance(2_000);
+    await cluster.close();
+    const next = await createCluster("local");
+    routeOpenKv(next, { virtualTime: true });
+    await kv.enqueue("second");
+    await next.advance(1_000)`;
+  expect((await runTest("node", program)).result).toEqual(["first", "second"]);
+});
