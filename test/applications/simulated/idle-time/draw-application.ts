@@ -20,7 +20,7 @@ const RUNS_MAX = {
   "sleeping mock": 40,
   "sleeping mock, then fetch": 12,
   "overlapping fetches": 3,
-  "silent mock": 1,
+  "silent mock": 3,
 };
 export type Effect = keyof typeof RUNS_MAX;
 
@@ -78,7 +78,7 @@ function drawTask(random: Prng, unitMs: number, units: number): Task {
     kind === "cron"
       ? CRON_MINUTES.map((it) => it * MINUTE_MS)
       : [0.5, 1, 2, 3, 6, 12, 24, 60, 120, 300, 600].map((it) => it * unitMs);
-  const everyMs = pick(random, periodsMs.filter((it) => it >= everyMsMin).slice(0, 2)) ?? everyMsMin;
+  const everyMs = pick(random, periodsMs.filter((it) => it >= everyMsMin).slice(0, 2));
   return {
     kind,
     effect,
