@@ -12,7 +12,7 @@ const CASES = {
   "two closes at once": ["", "", `${ADVANCE}; await Promise.all([remote.close(), remote.close()])`, 3],
   "a close after a call of the test": ["", "", `${ADVANCE}; await kv.get(["a"]); await remote.close()`, 3],
   "a tick during a call of the test": ["", "", 'await remote.advance(59_990); await kv.get(["a"])', 3],
-  "a chain with a file": ["", "await readFile(import.meta.filename)", ADVANCE, 3],
+  "a chain with a file": ["", "await files.readFile(import.meta.filename)", ADVANCE, 3],
   "a chain with a fetch": ['const url = await serve(() => "rate")', "await text(url)", ADVANCE, 3],
   "a chain with a sleep": ["", "await sleep(1)", ADVANCE, 2],
   "a chain with a fetch that never ends": [
@@ -43,7 +43,7 @@ test.for(RUNTIMES.flatMap((runtime) => Object.entries(CASES).map((it) => [runtim
         ${end};
       }
       ${CLOSED}`;
-    const { result } = await runTest(runtime, program, 'import { readFile } from "node:fs/promises";');
+    const { result } = await runTest(runtime, program, 'import files from "node:fs/promises";');
     expect(result).toBe(steps);
   },
 );
