@@ -237,3 +237,60 @@ test("a server gets the address that the script names, and a Request with {} fol
   });
   expect(exitCode, problems.join("\n")).toBe(0);
 });
+
+/** The first request for a path under /flaky gets 503. All others commit, and each also does so after its response. */
+const FLAKY = `const kv = await Deno.openKv();
+  const seen = new Set();
+  async function answer(path) {
+    setTimeout(() => kv.set(["log", path], 1), 50);
+    if (path.startsWith("/flaky") && !seen.has(path)) return seen.add(path) && 503;
+    return (await kv.set([path], 1)) && 200;
+  }
+  const handle = async ({ url }) => new Response("text", { status: await answer(new URL(url).pathname) });`;
+
+test.for([
+  ["Deno.serve", DENO, 'Deno.serve({ hostname: "127.0.0.1" }, handle);'],
+  [
+    "node:http",
+    {},
+    `import { createServer } from "node:http";
+      createServer(async ({ url }, response) => response.writeHead(await answer(url)).end()).listen(1, "127.0.0.1");`,
+  ],
+  [
+    "a server with a queue of requests",
+    DENO,
+    `const { readable, writable } = new TransformStream();
+      const queue = writable.getWriter();
+      Deno.serve({ hostname: "127.0.0.1" }, (request) => new Promise((respond) => queue.write({ request, respond })));
+      (async () => { for await (const { request, respond } of readable) handle(request).then(respond); })();`,
+  ],
+] as const)("with %s, only a write that is sent after a failure keeps it", async ([, manifest, server]) => {
+  const journeys = {
+    parallel: 'Promise.all([send("/flaky/a"), send("/flaky/b", "x".repeat(1e6)), send("/flaky/c", null), send("/d")])',
+    background: 'send("/e").then(() => send("/flaky/f", null))',
+    "later-request": 'send("/flaky/g", null, () => send("/h"))',
+    "later-get-that-commits": 'send("/flaky/i", null, () => send("/j", null))',
+    "later-commit": 'send("/flaky/k", null, () => kv.set(["k"], 1))',
+  };
+  const workloads = Object.entries(journeys).map(
+    ([name, journey]) => `work("${name}", (kv, { app, number }) => {
+      const send = async (path, body = "item", pause = () => new Promise((resolve) => setTimeout(resolve, 100))) => {
+        const attempt = () => app.fetch(path + number, { method: body === null ? "GET" : "PUT", body });
+        if (!(await attempt()).ok) { await pause(); assert((await attempt()).ok); }
+      };
+      return ${journey};
+    })`,
+  );
+  const { report, stderr } = await run({
+    ...manifest,
+    "app.ts": `${FLAKY} ${server}`,
+    "load.ts": script(`workloads: [${workloads}]`),
+  });
+  expect(Object.fromEntries(report.functions?.map(({ name, failed }) => [name, failed]) ?? []), stderr).toEqual({
+    parallel: 0,
+    background: 0,
+    "later-request": 4,
+    "later-get-that-commits": 4,
+    "later-commit": 4,
+  });
+});

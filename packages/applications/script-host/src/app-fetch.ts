@@ -67,13 +67,19 @@ export async function fetchFrom(
   input: Input,
   options?: Options,
 ): Promise<Response> {
+  const sentAt = requests.nextEvent();
   const request = new Request(typeof input === "string" ? new URL(input, "http://localhost") : input, options);
   const { redirect } = request;
   const remoteAddr = { ...CLIENT_ADDRESS, ...options?.remoteAddr };
   const first = await messageOf(request, Symbol.asyncIterator in Object(options?.body));
   const summary = { method: first.method, path: first.url.pathname };
   let begun: SentRequest | undefined;
-  const sent = (): SentRequest => (begun ??= requests.begin({ ...summary, identity: identityOf(first, remoteAddr) }));
+  const sent = (): SentRequest =>
+    (begun ??= requests.begin({ ...summary, identity: identityOf(first, remoteAddr) }, sentAt));
+  const caller = scriptContext.getStore();
+  // The application's own requests are part of the request that it handles.
+  const handler =
+    caller?.task.requests === requests ? { ...caller, request: { noteCommit: () => begun?.noteCommit() } } : caller;
   let { signal } = request;
   if (first.body instanceof StreamedBody) {
     const broken = new AbortController();
@@ -104,10 +110,13 @@ export async function fetchFrom(
     };
     try {
       signal.throwIfAborted();
-      const response = await untilAborted(server(exchange), signal);
+      const response = await untilAborted(scriptContext.run(handler, server, exchange), signal);
       const next = redirect === "manual" ? null : findRedirect(message, response, servers);
       if (next === null) {
-        const body = sent().receive(decoded(response, message), cause, completed.resolve);
+        // Reading a streamed body continues its handler.
+        const body = scriptContext.run(handler, () =>
+          sent().receive(decoded(response, message), cause, completed.resolve),
+        );
         return responseOf(response, body, { url: message.url.href, redirected: redirects > 0, signal });
       }
       sent().redirect(response.status, next.url.pathname);
@@ -144,7 +153,7 @@ export function adoptOnRead<T extends object>(received: T, names: readonly (keyo
       enumerable: Object.hasOwn(received, name),
       get() {
         const current = scriptContext.getStore();
-        if (sender !== undefined && current !== undefined && current.task !== sender.task) {
+        if (sender && current && (current.task !== sender.task || current.request !== sender.request)) {
           scriptContext.enterWith(sender);
         }
         return value;

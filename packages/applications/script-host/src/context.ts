@@ -3,13 +3,15 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import type { ApplicationClock, ApplicationRandom, RealWorkTracker, Store } from "@kvorum/host";
 import type { CopyServers } from "./copy-servers.ts";
 import type { Task } from "./task.ts";
-import type { TaskRequests } from "./task-requests.ts";
+import type { SentRequest, TaskRequests } from "./task-requests.ts";
 
 export interface ScriptContext {
   readonly task: Task;
   readonly environment: ScriptEnvironment;
   /** The application's copy in the region of the task; undefined in a script without an application. */
   readonly copy: Copy | undefined;
+  /** The task's request that this code handles, also after the response. */
+  readonly request?: Pick<SentRequest, "noteCommit">;
 }
 
 /** What all code of one script shares, from its import to the end of its run. */
@@ -34,7 +36,7 @@ export interface Copy {
   /** The query in the URLs of its modules. */
   readonly query: string;
   readonly servers: CopyServers;
-  /** Whether the script calls `app.fetch`. */
+  /** Whether the script needs its server. */
   readonly getsRequests: boolean;
   /** For a promise that never resolves, such as a server's end. It resolves only if the start of the copy waits for it. */
   released(what: string): Promise<void>;

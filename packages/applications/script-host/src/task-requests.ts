@@ -1,6 +1,7 @@
 // The HTTP requests of one task. A request ends with its body. It fails the task if it gets a status of 500 or more, or its
-// connection or body breaks, unless a retry succeeds. A retry is the same user's same request, with no other write sent in between:
-// after a write, a success says nothing about the state in which the request failed.
+// connection or body breaks, unless a retry succeeds. A retry is the same user's same request, with no later write in between:
+// after a write, a success says nothing about the state in which the request failed. A write is later if the task sent it after the
+// failure. That excludes the retries of parallel requests, and what the handler of an earlier request commits in the background.
 
 import type { DescribedException } from "./describe-exception.ts";
 import { describeException } from "./describe-exception.ts";
@@ -23,6 +24,8 @@ export interface FollowedRedirects {
 }
 
 export interface SentRequest {
+  /** Its handler sends a commit, before or after the response. */
+  noteCommit(): void;
   /** A redirect arrived, which the client follows. */
   redirect(status: number, target: string): void;
   /** No response arrived. @param exception null if the client aborted the request */
@@ -35,8 +38,15 @@ export interface SentRequest {
   receive(response: Response, cause: DescribedException | undefined, onEnd: () => void): ReadableStream | null;
 }
 
+/** From the first attempt of a request to the result of its last one, in the order of `TaskRequests.nextEvent`. */
+interface Span {
+  readonly sentAt: number;
+  /** Infinity while an attempt is running. */
+  endedAt: number;
+}
+
 /** A request and its retries. */
-interface Attempts {
+interface Attempts extends Span {
   /** Those that have neither failed nor ended. */
   running: number;
 }
@@ -52,13 +62,14 @@ export class TaskRequests {
   readonly redirects: FollowedRedirects[] = [];
   /** The requests that have not ended, the oldest first. */
   readonly inFlight: Set<RequestSummary>;
-  /** By identity: the requests that are running or have failed, and that no write has followed. */
+  /** By identity: the requests that are running or have failed, and that no later write has followed. */
   readonly #retryable = new Map<string, Attempts>();
   readonly #onLateFailure: (exception: DescribedException) => void;
   readonly #failures = new Map<unknown, DescribedException>();
   /** The bodies in flight. Each function resolves when its body has ended. */
   readonly #bodies = new Set<() => Promise<void>>();
   #isFinished = false;
+  #events = 0;
 
   /**
    * @param onLateFailure for a request that fails after `finish`, since the task did not await it
@@ -79,26 +90,37 @@ export class TaskRequests {
     this.#fail(failure, failure);
   }
 
-  /** The task sends a commit. One during a request may be that of its handler, so it does not separate that request from its retry. */
-  noteCommit(): void {
-    this.#endRetries((_, { running }) => running === 0);
+  /** A number above that of every request and result so far. The clock cannot order them, since virtual time may stand still. */
+  nextEvent(): number {
+    return ++this.#events;
   }
 
-  begin(request: RequestSummary): SentRequest {
+  /** The task itself sends a commit. */
+  noteCommit(): void {
+    this.#endRetries(({ running }) => running === 0);
+  }
+
+  /** @param sentAt the event of the call, which may precede this one by the time that it took to read the body */
+  begin(request: RequestSummary, sentAt: number = this.nextEvent()): SentRequest {
     const { method, path, identity } = request;
     const name = `${method} ${path}`;
-    if (!SAFE_METHODS.includes(method)) {
-      this.#endRetries((other) => other !== identity);
-    }
-    const attempts = this.#retryable.get(identity) ?? { running: 0 };
+    const attempts = this.#retryable.get(identity) ?? { sentAt, endedAt: Infinity, running: 0 };
     const earlier = this.#failures.get(attempts);
+    const retried: Span | undefined = earlier && { ...attempts };
+    const noteWrite = (): void =>
+      this.#endRetries((other) => other.endedAt < sentAt && !(retried !== undefined && overlap(retried, other)));
+    if (!SAFE_METHODS.includes(method)) {
+      noteWrite();
+    }
     this.#retryable.set(identity, attempts);
     this.inFlight.add(request);
     attempts.running += 1;
+    attempts.endedAt = Infinity;
     let isRunning = true;
     let followed: Omit<FollowedRedirects, "finalStatus"> | undefined;
     const settle = (failure: DescribedException | null): void => {
       attempts.running -= Number(isRunning);
+      attempts.endedAt = isRunning && attempts.running === 0 ? this.nextEvent() : attempts.endedAt;
       isRunning = false;
       if (failure !== null) {
         this.#fail(attempts, failure);
@@ -114,6 +136,7 @@ export class TaskRequests {
     const recordRedirects = (finalStatus: number | null): void =>
       void (followed && this.redirects.push({ ...followed, finalStatus }));
     return {
+      noteCommit: noteWrite,
       redirect: (status, target) => {
         followed = { statuses: [...(followed?.statuses ?? []), status], target };
       },
@@ -164,9 +187,9 @@ export class TaskRequests {
     return failures.find(({ isAssertion }) => isAssertion) ?? failures[0] ?? null;
   }
 
-  #endRetries(isSeparated: (identity: string, attempts: Attempts) => boolean): void {
+  #endRetries(isSeparated: (attempts: Attempts) => boolean): void {
     for (const [identity, attempts] of this.#retryable) {
-      if (isSeparated(identity, attempts)) {
+      if (isSeparated(attempts)) {
         this.#retryable.delete(identity);
       }
     }
@@ -226,6 +249,10 @@ export class TaskRequests {
 /** The tag also identifies the Response classes of libraries, which `instanceof` would miss. */
 export function isResponse(value: unknown): value is Response {
   return Object.prototype.toString.call(value) === "[object Response]";
+}
+
+function overlap(a: Span, b: Span): boolean {
+  return a.sentAt < b.endedAt && b.sentAt < a.endedAt;
 }
 
 function isUnread({ body, bodyUsed }: Response): boolean {

@@ -60,9 +60,9 @@ export class CallRecorder implements CallSink {
       ...observer,
       needsFrames: client.needsPlaces,
       roundTrip: (operation, call, send) => {
-        const task = scriptContext.getStore()?.task;
+        const { task, request } = scriptContext.getStore() ?? {};
         if (operation.kind === "commit") {
-          task?.requests?.noteCommit();
+          (request ?? task?.requests)?.noteCommit();
         }
         if (client.privateDatabase !== undefined) {
           task?.calls.calledPrivateStore?.();
