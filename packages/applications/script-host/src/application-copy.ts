@@ -34,8 +34,8 @@ interface CopyParts {
   readonly hasRealDatabases: boolean;
 }
 
-const NO_SERVER =
-  "app.fetch found no server: the application started none, and exports no fetch. Import the module that production starts, such as _fresh/server.js";
+const NO_SERVER = "app.fetch found no server: the application started none, and exports no fetch";
+const NO_SERVER_REMEDY = "Import the module that production starts, such as _fresh/server.js";
 
 export class ApplicationCopy implements Copy, Servers {
   readonly region: string;
@@ -45,7 +45,9 @@ export class ApplicationCopy implements Copy, Servers {
   exports: unknown = this.#withFetch(undefined);
   readonly #parts: CopyParts;
   readonly #task: Task;
+  readonly #discarded = new AbortController();
   #isStarting = true;
+  #hasOwnFetch = false;
   /** What the start may be waiting for, and would wait for forever. */
   readonly #endless: (() => void)[] = [];
   #lastEndless: string | undefined;
@@ -67,11 +69,35 @@ export class ApplicationCopy implements Copy, Servers {
         parts.task.calls.ended(call);
       },
     };
-    this.#task = { ...parts.task, calls, isApplication: true };
+    const { signal } = this.#discarded;
+    const fail = (thrown: unknown): void => (signal.aborted ? undefined : parts.task.fail(thrown));
+    this.#task = {
+      ...parts.task,
+      ended: AbortSignal.any([parts.task.ended, signal]),
+      fail,
+      calls,
+      isApplication: true,
+    };
   }
 
   get getsRequests(): boolean {
-    return this.#parts.host.modules.sendsRequests;
+    return this.#parts.host.modules.mainBlocks.needsServer;
+  }
+
+  /** Whether `application` resolved to an object with a `fetch` of its own. */
+  get hasOwnFetch(): boolean {
+    return this.#hasOwnFetch;
+  }
+
+  get hasServer(): boolean {
+    return this.servers.isListening || this.servers.defaultExport !== undefined;
+  }
+
+  /** Stops its timers, listeners, watches and cron jobs, so that another copy can take its place before the load. */
+  discard(): void {
+    this.#discarded.abort();
+    this.#parts.host.cronJobs.removeRegion(this.region);
+    this.#parts.channels.removeRegion(this.region);
   }
 
   openChannel(name: string): EventTarget {
@@ -85,13 +111,14 @@ export class ApplicationCopy implements Copy, Servers {
   /** A server may start after its module has ended. */
   async connect(url: URL): Promise<MemoryServer> {
     const { clock, host } = this.#parts;
-    if (!this.servers.isListening && this.servers.defaultExport === undefined) {
+    if (!this.hasServer) {
       const waiting = AbortSignal.any([this.servers.listened, this.#task.ended]);
       await host.serve(() => clock.sleepUntil(clock.nowMs() + SERVER_START_MS_MAX, waiting));
     }
     const server = this.servers.choose(url);
     if (server === undefined) {
-      throw new TypeError(NO_SERVER);
+      const { skippedNote } = host.modules.mainBlocks;
+      throw new TypeError(`${NO_SERVER}. ${skippedNote === undefined ? NO_SERVER_REMEDY : `The ${skippedNote}`}`);
     }
     return server;
   }
@@ -119,12 +146,13 @@ export class ApplicationCopy implements Copy, Servers {
       await host.waits?.resume();
       await host.modules.importCopy(load, async (query) => {
         this.query = query;
-        const own = { ...route, listenerReleased: () => this.released("listenQueue") };
+        const ended = AbortSignal.any([route.ended, this.#discarded.signal]);
+        const own = { ...route, ended, listenerReleased: () => this.released("listenQueue") };
         const loading = HANDLE_ROUTER.run(own, () => host.run(this.#task, async () => await load(), this));
         // A module that awaits its server may still end, or throw, during the load.
         const loaded = loading.then(
           (exports) => this.#takeExports(exports),
-          (thrown: unknown) => (this.#isStarting ? Promise.reject(thrown) : task.fail(thrown)),
+          (thrown: unknown) => (this.#isStarting ? Promise.reject(thrown) : this.#task.fail(thrown)),
         );
         const hasEnded = await Promise.race([loaded.then(() => true), this.#watchStart(started.signal)]);
         if (!hasEnded && !task.ended.aborted) {
@@ -135,7 +163,8 @@ export class ApplicationCopy implements Copy, Servers {
       const hasRun = !host.stores.isEmpty || host.modules.importedFiles.asApplication.size > 1;
       const mayHaveWritten = this.#parts.hasRealDatabases && (this.#hasWritten || this.#callsInFlight > 0);
       const progress = mayHaveWritten ? "wrote" : hasRun ? "evaluated" : "unknown";
-      throw loadFailure(`the application did not start in ${this.region}`, thrown, progress);
+      const { ranNote } = host.modules.mainBlocks;
+      throw loadFailure(`the application did not start in ${this.region}`, thrown, progress, ranNote);
     } finally {
       this.#isStarting = false;
       started.abort();
@@ -171,6 +200,7 @@ export class ApplicationCopy implements Copy, Servers {
         isDeno: IS_DENO,
       });
     }
+    this.#hasOwnFetch = typeof Object(exports).fetch === "function";
     this.exports = this.#withFetch(exports);
   }
 

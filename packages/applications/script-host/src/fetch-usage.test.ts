@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { callsAppFetch, hasMainWork, providesFetch } from "./fetch-usage.ts";
+import { callsAppFetch, providesFetch } from "./fetch-usage.ts";
 
 const HONO = "const app = new Hono(); export default app; if (import.meta.main) Deno.serve(app.fetch);";
 const NAMED = "export const api = new Hono(), db = {}; if (import.meta.main) Deno.serve(api.fetch);";
@@ -49,13 +49,4 @@ test.for([
   ["globalThis.fetch(mock); fetch(mock)", false],
 ] as const)("callsAppFetch: %s: %s", ([script, expected]) => {
   expect(callsAppFetch(script)).toBe(expected);
-});
-
-test.for([
-  [HONO, false],
-  ["if (import.meta.main) {\n  Deno.serve({ port: 80 }, handle); // import.meta.main\n}", false],
-  ["if (import.meta.main) { kv.listenQueue(work); Deno.serve(handle); }", true],
-  ["if (import.meta.main) { Deno.serve(handle); await seed(); }", true],
-] as const)("hasMainWork: %s: %s", ([source, expected]) => {
-  expect(hasMainWork(source)).toBe(expected);
 });

@@ -1,5 +1,5 @@
-// Whether a script needs its application's server, or calls a handler that the application exports. That decides `import.meta.main`,
-// which must be known before the modules run, so this reads their sources.
+// Whether a script without `importMetaMain` needs its application's server, or calls a handler that the application exports. That must be
+// known before the modules run, so this reads their sources. The patterns are frozen: a script that they misread sets `importMetaMain`.
 
 /** Matches `app.fetch(…)`, `app["fetch"]` and `{ fetch }`, but not the global function, or that of an export, as in `app.default.fetch`. */
 const APP_FETCH = /(?<!globalThis|\bapp\.[\w$]+)\.fetch\b|\bfetch["']?\s*[,}\]]/;
@@ -15,13 +15,9 @@ const RETURNS_MODULE = /\bimport\s*\([^()]*\)(?:\.then\([^()]*\{[^{}]*__esModule
 const RETURNS_LITERAL = /(?:\breturn\s*\(?|=>\s*\()\s*\{/;
 /** The last name of a function that returns one export, as in `(await import("./app.ts")).default` or `return app; }`. */
 const RETURNED_NAME = /[.>]\s*([\w$]+)[\s,)]*$|(?:\.|\breturn\s+)([\w$]+)[\s,;)]*\}$/;
-/** As in `if (import.meta.main) Deno.serve({ port }, app.fetch);`, also with braces. */
-const SERVE_ONLY_BLOCK =
-  /\bif\s*\(import\.meta\.main\)\s*(?:(?:await\s+)?Deno\.serve\([^()]*\)|\{\s*(?:await\s+)?Deno\.serve\([^()]*\)[\s;]*\})/g;
 
-/** Whether a module may do more as the main one than serve its handler. */
-export function hasMainWork(source: string): boolean {
-  return source.replace(COMMENT, "").replace(SERVE_ONLY_BLOCK, "").includes("import.meta.main");
+export function withoutComments(source: string): string {
+  return source.replace(COMMENT, "");
 }
 
 export function callsAppFetch(script: string): boolean {
@@ -37,7 +33,7 @@ export function providesFetch(
   application: string,
   module: { readonly specifier: string; readonly source: string },
 ): boolean {
-  const [loader = "", code = ""] = [application, module.source].map((source) => source.replace(COMMENT, ""));
+  const [loader = "", code = ""] = [application, module.source].map(withoutComments);
   const returnsModule = RETURNS_MODULE.test(loader) && !RETURNS_LITERAL.test(loader);
   if (!returnsModule && FETCH_PROPERTY.test(loader.replace(CALL_STATEMENT, ""))) {
     return true;

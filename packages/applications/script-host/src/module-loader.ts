@@ -8,8 +8,8 @@ import { realTime } from "@kvorum/runtime";
 import { isApplicationSite } from "@kvorum/sdk";
 import { outsideScript, scriptContext } from "./context.ts";
 import { KVORUM_SOURCES, QUERY, requestSourceMap, requiredUrl } from "./deno-modules.ts";
-import { callsAppFetch, hasMainWork, providesFetch } from "./fetch-usage.ts";
 import { IMPORT_ITERATIONS } from "./limits.ts";
+import { MainBlocks } from "./main-blocks.ts";
 import { chooseCompiler, type HookedLoader, IS_DENO, importModule, setLoader } from "./module-hooks.ts";
 
 interface StartingCopy {
@@ -24,9 +24,6 @@ const KVORUM_MODULE = /^(?:npm:)?kvorum(?:@[^/]*)?(?=\/|$)/;
 const DENO_KV_PACKAGE = /^(?:npm:)?@deno\/kv(?:@[^/]*)?$/;
 /** Deno fixes the named exports of a built-in module at its first import, which for these precedes the host's patches. */
 const PATCHED_BUILTIN = /^node:(?:crypto|zlib|process|(?:fs|timers|dns)(?:\/promises)?)$/;
-const SERVER_START = /(?<![a-z])serve|Serve|\blisten\b/;
-/** Not an assignment. */
-const MAIN_FLAG = /\bimport\.meta\.main\b(?!\s*[?|]*=[^=])/g;
 const IMPORTER = "kvorum-importer:";
 
 // The runtime's module cache outlives a run, so these belong to the thread.
@@ -42,40 +39,21 @@ export function hasLoadedPackages(): boolean {
 export class ModuleLoader implements HookedLoader {
   /** The user's files that the script imports itself, and those that its `application` names. */
   readonly importedFiles = { byScript: new Set<string>(), asApplication: new Set<string>() } as const;
+  readonly mainBlocks = new MainBlocks(() => {
+    const { byScript, asApplication } = this.importedFiles;
+    return this.#scriptFile === "" ? [] : [this.#scriptFile, ...byScript].filter((file) => !asApplication.has(file));
+  });
   /** The modules that the script has imported, directly or not. A package has no query. */
   readonly #queriesByUrl = new Map<string, string | undefined>();
   /** The import statements of the modules that were requested since the last call of awaitRequested(). */
   readonly #requested = new Set<string>();
   /** Also those of kvorum and of the runtime. */
   readonly #resolvedUrls = new Set<string>();
-  /** Those in which `import.meta.main` is true. */
-  readonly #mainUrls = new Set<string>();
-  /** Whether `application` resolves to an object with a `fetch` of its own. */
-  #hasOwnFetch = false;
-  /** The named modules that would do more than serve if they were the main one. */
-  readonly #filesWithMainWork = new Set<string>();
   #scriptFile = "";
   #scriptQuery = "";
   /** Not in the async context: Deno resolves nested imports in that of an earlier import. */
   #starting: StartingCopy | undefined;
   #importerUrl: string | undefined;
-
-  /**
-   * Whether the script calls an `app.fetch` that the application does not export. Such a script needs the application's server. Any other
-   * needs only its exports, so the application must not run the commands behind `import.meta.main`, or stay in a server's loop.
-   */
-  get sendsRequests(): boolean {
-    const files = this.#scriptFile === "" ? [] : [this.#scriptFile, ...this.importedFiles.byScript];
-    return (
-      !this.#hasOwnFetch &&
-      files.some((file) => !this.importedFiles.asApplication.has(file) && callsAppFetch(readFileSync(file, "utf8")))
-    );
-  }
-
-  /** The files whose `import.meta.main` block may start more than a server, and did not run because the script calls an exported handler. */
-  get skippedMainFiles(): readonly string[] {
-    return this.#hasOwnFetch ? [...this.#filesWithMainWork] : [];
-  }
 
   get hasRequested(): boolean {
     return this.#requested.size > 0;
@@ -85,11 +63,8 @@ export class ModuleLoader implements HookedLoader {
     return this.#queriesByUrl.has(url);
   }
 
-  /** No runtime lets a hook set `import.meta`. The padding keeps the columns. */
   findRewrite(url: string): ((source: string) => string) | undefined {
-    return this.#mainUrls.has(url)
-      ? (source) => source.replace(MAIN_FLAG, (flag) => "true".padEnd(flag.length))
-      : undefined;
+    return this.mainBlocks.findRewrite(url);
   }
 
   /** Whether a `file:line` is in the script, or in one of its own imports beside an `application`. */
@@ -187,7 +162,8 @@ export class ModuleLoader implements HookedLoader {
     if (isUsers(found.url) && inherited === this.#scriptQuery && importAttributes?.type === undefined) {
       this.importedFiles[query === this.#scriptQuery ? "byScript" : "asApplication"].add(fileURLToPath(found.url));
       if (this.#starting !== undefined) {
-        this.#addNamedModule(this.#starting, { specifier, url });
+        this.#starting.urls.add(url);
+        this.mainBlocks.add(this.#starting.application, { specifier, url, file: fileURLToPath(found.url) });
       }
     }
     this.#resolvedUrls.add(url);
@@ -203,22 +179,6 @@ export class ModuleLoader implements HookedLoader {
     this.#queriesByUrl.set(url, isUsers(found.url) ? query : undefined);
     return withFormat({ ...found, url });
   };
-
-  /** Of several modules, only one that starts a server is a main module. Another may have a command there, such as one that seeds data. */
-  #addNamedModule({ urls, application }: StartingCopy, { specifier, url }: { specifier: string; url: string }): void {
-    urls.add(url);
-    const source = readFileSync(new URL(url), "utf8");
-    const namesOneModule = application.match(/\bimport\s*\(/g)?.length === 1;
-    this.#hasOwnFetch ||= providesFetch(application, { specifier, source });
-    if (source.search(MAIN_FLAG) < 0 || !(namesOneModule || SERVER_START.test(source))) {
-      return;
-    }
-    if (this.sendsRequests) {
-      this.#mainUrls.add(url);
-    } else if (hasMainWork(source)) {
-      this.#filesWithMainWork.add(fileURLToPath(url));
-    }
-  }
 
   /** Deno runs native callbacks, such as the handler of a mock server, in the async context of the last module that it evaluated. */
   async #resetAmbientContext(): Promise<void> {

@@ -65,6 +65,9 @@ function checkWork({ scenario, isPlayed }: CheckedScenario, reportProblem: Repor
   if (!isPlayed && workloads.length === 0 && probes.timeToVisible === undefined && probes.availability === undefined) {
     reportProblem(["workloads"], "a scenario needs workloads or probes");
   }
+  if (scenario.importMetaMain !== undefined && scenario.application === undefined) {
+    reportProblem(["importMetaMain"], "it applies to a script's `application`, found none");
+  }
   const names = workloadNamesOf(scenario);
   for (const [index, { kind }] of workloads.entries()) {
     const first = names.indexOf(names[index] ?? "");

@@ -141,6 +141,12 @@ export const scenarioFields = z.strictObject({
     )
     .optional()
     .describe("imports the application, of which each region gets a copy; not in YAML"),
+  importMetaMain: z
+    .boolean()
+    .optional()
+    .describe(
+      "whether the import.meta.main block of the `application` runs; default: if the script needs its server; not in YAML",
+    ),
   setup: scriptHookSchema
     .optional()
     .describe("a function whose writes are replicated before the load starts; not in YAML"),

@@ -38,14 +38,6 @@ export function sharedMemoryWarnings({ importedFiles }: ModuleLoader): readonly 
       ];
 }
 
-/** Such a block may start a queue listener or store data, without which a gate covers less than its author expects. */
-export function skippedMainWarnings({ skippedMainFiles }: ModuleLoader): readonly string[] {
-  return skippedMainFiles.map(
-    (file) =>
-      `The import.meta.main block of ${basename(file)} did not run, because the script calls an exported handler. To run it, let \`application\` import the module and return no \`fetch\`.`,
-  );
-}
-
 function listOf(texts: Iterable<string>): readonly string[] {
   return [...texts].slice(0, REAL_WAITS_SHOWN_MAX);
 }

@@ -29,7 +29,7 @@ import { AwaitedRequest } from "./awaited-request.ts";
 import { CallRecorder, type ScriptClient } from "./call-recorder.ts";
 import { FunctionRunner } from "./function-runner.ts";
 import { HookRun } from "./hook-run.ts";
-import { realWaitChecks, realWaitWarnings, sharedMemoryWarnings, skippedMainWarnings } from "./host-findings.ts";
+import { realWaitChecks, realWaitWarnings, sharedMemoryWarnings } from "./host-findings.ts";
 import { JobRunner } from "./job-runner.ts";
 import { findMissedCronJobs, type LoadDates, missedCronJobWarning } from "./missed-cron-jobs.ts";
 import { PendingOperations } from "./pending-operations.ts";
@@ -47,7 +47,7 @@ export interface OpenOptions {
 }
 
 export interface ScriptRunOptions {
-  readonly scenario: Pick<Scenario, "application" | "setup" | "teardown">;
+  readonly scenario: Pick<Scenario, "application" | "importMetaMain" | "setup" | "teardown">;
   readonly cluster: Cluster;
   readonly recorder: RunRecorder;
   readonly writes: AcknowledgedWrites;
@@ -195,7 +195,7 @@ export class ScriptRun {
     const regions = new Set([...this.#playRegions, ...this.functions.records.map(({ region }) => region)]);
     return [
       ...(hasImported && regions.size > 1 ? sharedMemoryWarnings(this.#host.modules) : []),
-      ...skippedMainWarnings(this.#host.modules),
+      ...this.#host.modules.mainBlocks.warnings,
       ...(waits ? realWaitWarnings(waits) : []),
       ...this.#host.stores.warnings,
       ...this.#host.warnings,
@@ -265,17 +265,25 @@ export class ScriptRun {
 
   /** One after the other, the primary region's first, so that a seed repeats what they write. */
   async #startCopies(application: () => Promise<unknown>, task: Task): Promise<void> {
-    const { cluster, hasRealDatabases } = this.#options;
+    const { cluster, scenario, hasRealDatabases } = this.#options;
     const { clock, topology } = cluster;
+    const { mainBlocks } = this.#host.modules;
     const channels = new BroadcastChannels(cluster, this.#host, task.ended);
     const others = [...topology.regions, ...this.functions.records].map(({ region }) => region);
+    const start = async (region: Region): Promise<ApplicationCopy> => {
+      const { route } = await this.#openForFunctions({ name: "application", region });
+      const copy = new ApplicationCopy({ region, clock, host: this.#host, route, channels, task, hasRealDatabases });
+      this.#copies.set(region, copy);
+      await copy.start(application);
+      return copy;
+    };
     prepareProcess();
+    mainBlocks.configure(scenario.importMetaMain);
     for (const region of new Set([topology.primaryRegion, ...others])) {
-      if (!task.ended.aborted) {
-        const { route } = await this.#openForFunctions({ name: "application", region });
-        const copy = new ApplicationCopy({ region, clock, host: this.#host, route, channels, task, hasRealDatabases });
-        this.#copies.set(region, copy);
-        await copy.start(application);
+      const copy = task.ended.aborted ? undefined : await start(region);
+      if (copy?.region === topology.primaryRegion && !task.ended.aborted && mainBlocks.observe(copy)) {
+        copy.discard();
+        await start(region);
       }
     }
   }
