@@ -6,12 +6,10 @@ import { HANDLE_ROUTER, type Route } from "@kvorum/host";
 import type { Check, MissedCronJob } from "@kvorum/report";
 import { LinkedAbortController } from "@kvorum/runtime";
 import {
-  ApplicationCopy,
-  BroadcastChannels,
+  type ApplicationCopy,
   type CallSink,
   describeException,
   PrivateStores,
-  prepareProcess,
   ScriptHost,
   scriptContext,
   type Task,
@@ -37,6 +35,7 @@ import { PlayCalls } from "./play-calls.ts";
 import { redirectMainStore } from "./redirect-main-store.ts";
 import { createStage, type Play, type StageNotes } from "./stage.ts";
 import { Stalls } from "./stalls.ts";
+import { startCopies } from "./start-copies.ts";
 import { UncaughtExceptions } from "./uncaught-exceptions.ts";
 
 export interface OpenOptions {
@@ -212,7 +211,8 @@ export class ScriptRun {
     const {
       cluster,
       seed,
-      scenario: { application, setup, teardown },
+      hasRealDatabases,
+      scenario: { application, importMetaMain, setup, teardown },
     } = this.#options;
     const request = { name: PLAY_CLIENT, region: this.#primaryRegion() };
     const hasRegion = this.functions.records.length > 0 || (application ?? setup ?? teardown) !== undefined;
@@ -223,7 +223,16 @@ export class ScriptRun {
     this.#host.attach({ cluster, seed, task });
     HANDLE_ROUTER.setDefault(route);
     if (application !== undefined) {
-      await this.#startCopies(application, task);
+      await startCopies(this.#copies, {
+        application,
+        importMetaMain,
+        cluster,
+        hasRealDatabases,
+        host: this.#host,
+        task,
+        functionRegions: this.functions.records.map(({ region }) => region),
+        openRoute: async (region) => (await this.#openForFunctions({ name: "application", region })).route,
+      });
     }
   }
 
@@ -261,31 +270,6 @@ export class ScriptRun {
   #isInTeardown(): boolean {
     const { task } = this.#hooks.teardown;
     return scriptContext.getStore()?.task === task && !task.ended.aborted;
-  }
-
-  /** One after the other, the primary region's first, so that a seed repeats what they write. */
-  async #startCopies(application: () => Promise<unknown>, task: Task): Promise<void> {
-    const { cluster, scenario, hasRealDatabases } = this.#options;
-    const { clock, topology } = cluster;
-    const { mainBlocks } = this.#host.modules;
-    const channels = new BroadcastChannels(cluster, this.#host, task.ended);
-    const others = [...topology.regions, ...this.functions.records].map(({ region }) => region);
-    const start = async (region: Region): Promise<ApplicationCopy> => {
-      const { route } = await this.#openForFunctions({ name: "application", region });
-      const copy = new ApplicationCopy({ region, clock, host: this.#host, route, channels, task, hasRealDatabases });
-      this.#copies.set(region, copy);
-      await copy.start(application);
-      return copy;
-    };
-    prepareProcess();
-    mainBlocks.configure(scenario.importMetaMain);
-    for (const region of new Set([topology.primaryRegion, ...others])) {
-      const copy = task.ended.aborted ? undefined : await start(region);
-      if (copy?.region === topology.primaryRegion && !task.ended.aborted && mainBlocks.observe(copy)) {
-        copy.discard();
-        await start(region);
-      }
-    }
   }
 
   #startCronJobs(loadMs: number): void {
