@@ -43,7 +43,7 @@ const BUILD_AND_PACK = ["test/support/build-kvorum.ts", "test/support/pack-kvoru
 
 /** Vitest starts the largest files first. These are small, but take so long that one worker would run them after all others. */
 const LONGEST_FILES =
-  /\/(simulated\/(generated-runs|mutants|sampled-accuracy)|processes\/docs|generated\/workers)\.test\.ts$/;
+  /\/(simulated\/(generated-runs|mutants|sampled-accuracy)|processes\/docs|workers\/workers)\.test\.ts$/;
 
 class LongestFirstSequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

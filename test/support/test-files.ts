@@ -1,9 +1,6 @@
 // Which test files `npm test` runs.
 
-export const QUICK_OUTSIDE_PACKAGES = [
-  "test/*/{archive,routing,replica,faults,tidy,mutants}/**/*.test.ts",
-  "test/clients/generated/*.test.ts",
-];
+export const QUICK_OUTSIDE_PACKAGES = ["test/*/{archive,routing,replica,faults,tidy,mutants}/**/*.test.ts"];
 
 // A file that takes over about a quarter of a second stays out of `npm test` by naming its project: `simulation` if it computes, and `slow` if it
 // waits for processes or disks. A result that depends on real time needs `slow`: .ci/run gives `simulation` only spare CPU time.

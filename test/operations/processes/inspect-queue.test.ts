@@ -1,6 +1,6 @@
 // `kvorum queue` and the queue length metric, against real nodes.
 import { openKv } from "@kvorum/sdk";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { Workplace } from "../../support/kvorum.ts";
 import { ask, runInProcess } from "../../support/run-in-process.ts";
 import { startSmallCluster } from "../../support/small-cluster.ts";
@@ -43,4 +43,30 @@ test("queue: the command and the metric follow the messages, and a replica answe
 
   await ask(workplace, "fault", "kill", "virginia");
   expect(await inspect()).toMatchObject({ length: 1, datacenter: "frankfurt", isLeader: false });
+});
+
+test("queue: a message that is given up is counted once in the cluster, and its attempts are numbered", async () => {
+  await using workplace = new Workplace();
+  const { datacenters } = await startSmallCluster(workplace);
+  using logged = vi.spyOn(console, "error").mockReturnValue();
+  using kv = await openKv(datacenters[1]?.grpc);
+  await kv.enqueue("mail", { backoffSchedule: [1] });
+  void kv.listenQueue(() => Promise.reject("no"));
+  const total = async (): Promise<number> => {
+    const texts = await Promise.all(datacenters.map(async ({ http }) => (await fetch(`${http}/metrics`)).text()));
+    return texts.reduce((sum, text) => sum + Number(/^kvorum_queue_given_up_total (\d+)$/m.exec(text)?.[1]), 0);
+  };
+  await expect.poll(total, { timeout: 20_000 }).toBeGreaterThan(0);
+  // Every replica has applied the last attempt once it has this write.
+  const session = kv.session();
+  await session.set(["after"], 1);
+  for (const { grpc, region } of datacenters) {
+    using reader = await openKv(grpc, { region });
+    await reader.session({ bookmark: session.bookmark }).get(["after"], { consistency: "session" });
+  }
+  expect(await total()).toBe(1);
+  expect(logged.mock.calls.map(([text]) => text)).toEqual([
+    "Exception in queue handler (attempt 1 of 2)",
+    "Exception in queue handler (attempt 2 of 2, the last: the message is given up)",
+  ]);
 });

@@ -307,7 +307,7 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/core/kv/src/apply/queue.ts",
-        find: "wait(context, database, id, { ...status, silentDeliveries: status.silentDeliveries + 1, dueAtMs: context.nowMs });",
+        find: "wait(context, database, id, { ...status, silentDeliveries, isIsolated, dueAtMs: context.nowMs });",
         replace: "removeMessage(context.writer, database.number, id);",
       },
     ],

@@ -75,7 +75,11 @@ test("listenQueue: a handler's error is logged, and the message is retried on sc
     ["lost", 2],
   ]);
   expect(lost.map(({ value }) => value)).toEqual([["mail"], ["mail"]]);
-  expect(logged.mock.calls).toEqual(new Array(3).fill(["Exception in queue handler", new Error("no")]));
+  expect(logged.mock.calls).toEqual([
+    ["Exception in queue handler (attempt 1 of 3)", new Error("no")],
+    ["Exception in queue handler (attempt 2 of 3)", new Error("no")],
+    ["Exception in queue handler (attempt 3 of 3, the last: the message is given up)", new Error("no")],
+  ]);
   logged.mockRestore();
   kv.close();
 });

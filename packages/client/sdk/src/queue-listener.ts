@@ -2,15 +2,22 @@
 //
 // Delivery is at least once: a message is removed when its handler has succeeded and the acknowledgement is committed.
 // Until then the listener renews its lease with the leader. If renewals stop, after a crash or partition, the message
-// is redelivered to this or another listener.
+// is redelivered to this or another listener. One whose leases keep expiring may be what ends its listeners. It arrives isolated, and runs
+// alone, so that it uses up only its own attempts.
 import { assert } from "@kvorum/base";
 import { decodeValue } from "@kvorum/keyspace";
-import type { Delivery, Outcome, QueueStep } from "@kvorum/kv";
+import {
+  type Delivery,
+  type DeliveryAttempt,
+  type Outcome,
+  QUEUE_ISOLATION_EXPIRIES,
+  type QueueStep,
+} from "@kvorum/kv";
 import { errorFromOutcome } from "./deno-errors.ts";
 import { type HandlerRun, runHandler } from "./handle-lifecycle.ts";
 import type { KvSession } from "./kv-session.ts";
 import type { KvListenOptions } from "./kv-types.ts";
-import { POLL_RETRY_MS, QUEUE_KEEP_MS, QUEUE_POLL_MS } from "./limits.ts";
+import { POLL_RETRY_MS, QUEUE_ISOLATION_MS, QUEUE_KEEP_MS, QUEUE_POLL_MS } from "./limits.ts";
 import type { KvCall } from "./observers/observer.ts";
 import { abortedByAny, onAbort } from "./on-abort.ts";
 import { concurrencyFrom, signalFrom } from "./options.ts";
@@ -75,7 +82,7 @@ export class QueueListener {
   async #continueKeeping(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await this.#session.pause(QUEUE_KEEP_MS, signal);
-      this.#keep();
+      void this.#keep();
     }
   }
 
@@ -92,7 +99,11 @@ export class QueueListener {
     if (outcome.kind === "queue") {
       this.#call.isAdmitted = true;
       for (const delivery of outcome.deliveries) {
-        void this.#deliver(delivery);
+        if (delivery.attempt?.isIsolated) {
+          await this.#deliverAlone(delivery, delivery.attempt);
+        } else {
+          void this.#deliver(delivery);
+        }
       }
     } else if (isClosed(outcome)) {
       this.#stopping.abort();
@@ -103,13 +114,38 @@ export class QueueListener {
     }
   }
 
+  /** No message is taken until it resolves. */
+  async #deliverAlone(delivery: Delivery, { expiries }: DeliveryAttempt): Promise<void> {
+    const limitMs = QUEUE_ISOLATION_MS * 2 ** (expiries - QUEUE_ISOLATION_EXPIRIES);
+    this.#held.add(delivery);
+    await this.#untilHeldAtMost(1, limitMs);
+    this.#held.delete(delivery);
+    if (!this.#draining.signal.aborted) {
+      void this.#deliver(delivery);
+      await this.#untilHeldAtMost(0, limitMs);
+    }
+  }
+
+  async #untilHeldAtMost(count: number, limitMs: number): Promise<void> {
+    const waiting = abortedByAny([this.#draining.signal]);
+    void this.#session.pause(limitMs, waiting.signal).then(() => waiting.abort());
+    while (this.#held.size > count && !waiting.signal.aborted) {
+      await this.#placeFree(waiting.signal);
+    }
+    waiting.abort();
+  }
+
   /** If the handler throws, the message is redelivered according to its backoff schedule. */
   async #deliver(delivery: Delivery): Promise<void> {
     assert(this.#held.size < this.#concurrency, `a handler is free, found ${this.#held.size} busy`);
     this.#held.add(delivery);
     const run = this.#session.lifecycle.handlerStarted();
     this.#session.bookmarks.saw(delivery.versionstamp); // the session must see the writes committed with the message
-    const ok = await this.#isHandled(delivery, run);
+    if (delivery.attempt?.isIsolated) {
+      // The handler may end the process at once, and that counts as an attempt only after a keep-alive.
+      await this.#keep();
+    }
+    const ok = !this.#stopping.signal.aborted && (await this.#isHandled(delivery, run));
     this.#session.lifecycle.handlerReturned(run);
     await this.#finish(delivery, ok);
     this.#held.delete(delivery);
@@ -118,7 +154,7 @@ export class QueueListener {
     this.#session.lifecycle.handlerEnded();
   }
 
-  async #isHandled({ payload }: Delivery, run: HandlerRun): Promise<boolean> {
+  async #isHandled({ payload, attempt }: Delivery, run: HandlerRun): Promise<boolean> {
     const { observer } = this.#session;
     const handle = (): unknown =>
       runHandler(run, () => this.#handler(decodeValue({ encoding: "v8", data: payload }, v8Serializer)));
@@ -127,7 +163,7 @@ export class QueueListener {
       return true;
     } catch (error) {
       if (!observer?.isExpectedFailure?.(error)) {
-        console.error("Exception in queue handler", error); // as in Deno: there is no caller to report to
+        console.error(`Exception in queue handler${describeAttempt(attempt)}`, error); // as in Deno: there is no caller to report to
       }
       return false;
     }
@@ -147,14 +183,14 @@ export class QueueListener {
   }
 
   /** A renewal is not retried: the next follows soon, and a message whose lease expires is redelivered. */
-  #keep(): void {
+  async #keep(): Promise<void> {
     if (this.#held.size > 0 && !this.#stopping.signal.aborted) {
       const deliveries = [...this.#held].map(({ versionstamp, position, delivery }) => ({
         versionstamp,
         position,
         delivery,
       }));
-      void this.#step({ kind: "keep", deliveries }, QUEUE_KEEP_MS);
+      await this.#step({ kind: "keep", deliveries }, QUEUE_KEEP_MS);
     }
   }
 
@@ -176,6 +212,14 @@ export class QueueListener {
     unsubscribe();
     this.#onPlaceFree = null;
   }
+}
+
+function describeAttempt(attempt: DeliveryAttempt | undefined): string {
+  if (attempt === undefined) {
+    return "";
+  }
+  const { number, numberMax } = attempt;
+  return ` (attempt ${number} of ${numberMax}${number === numberMax ? ", the last: the message is given up" : ""})`;
 }
 
 function isClosed(outcome: Outcome): boolean {

@@ -17,6 +17,7 @@ export {
   QUEUE_DELIVERIES_MAX,
   QUEUE_HANDLERS_MAX,
   QUEUE_INSPECT_MESSAGES_MAX,
+  QUEUE_ISOLATION_EXPIRIES,
   QUEUE_LEASE_MS,
   QUEUE_SILENT_DELIVERIES_MAX,
   QUEUE_TAKE_BYTES_MAX,
@@ -40,6 +41,7 @@ export type {
   CommandResult,
   CommitId,
   Delivery,
+  DeliveryAttempt,
   DeliveryId,
   EncodedValue,
   Enqueue,
@@ -49,7 +51,14 @@ export type {
   ValueEncoding,
 } from "./operations/command.ts";
 export { hasTimes, withTimesFrom } from "./operations/command.ts";
-export type { AppliedCommand, AppliedEntry, CommittedEntry, WrittenKey, WrittenVersion } from "./operations/entry.ts";
+export type {
+  AppliedCommand,
+  AppliedEntry,
+  CommittedEntry,
+  FailedAttempt,
+  WrittenKey,
+  WrittenVersion,
+} from "./operations/entry.ts";
 export type {
   ClientContext,
   Consistency,

@@ -52,6 +52,8 @@ export const QUEUE_TAKE_BYTES_MAX = 1 << 20;
 export const QUEUE_DELIVERIES_MAX = 1_000;
 /** Unconfirmed deliveries of a message, after which each further one counts as a failed attempt. */
 export const QUEUE_SILENT_DELIVERIES_MAX = 10;
+/** Expired leases after which a message is run alone. That stops its listener's other work, so two restarts of a worker must not cause it. */
+export const QUEUE_ISOLATION_EXPIRIES = 3;
 /** Messages and payload bytes that one inspection lists: the response fits gRPC's default limit of 4 MiB. */
 export const QUEUE_INSPECT_MESSAGES_MAX = 1_000;
 export const QUEUE_INSPECT_BYTES_MAX = 2 << 20;
@@ -90,3 +92,4 @@ assert(QUEUE_TAKE_BYTES_MAX >= VALUE_BYTES_MAX, "the largest payload is not held
 
 /** The default timeout of an operation in every client and protocol, in ms: long enough for an election and a retry. */
 export const TIMEOUT_MS_DEFAULT = 5_000;
+assert(QUEUE_ISOLATION_EXPIRIES < QUEUE_SILENT_DELIVERIES_MAX, "a message is isolated before every expiry counts");

@@ -1,6 +1,14 @@
 // What a replica reports: metrics, named as in docs/reference/measurements.md, and log events.
 import type { InstantMs, LogIndex, Region } from "@kvorum/base";
-import type { AppliedEntry, AppliedPosition, AuditMetadata, ClientSource, Consistency, ReadRange } from "@kvorum/kv";
+import type {
+  AppliedEntry,
+  AppliedPosition,
+  AuditMetadata,
+  ClientSource,
+  Consistency,
+  FailedAttempt,
+  ReadRange,
+} from "@kvorum/kv";
 import type { ReplicaEventName } from "./replica-events.ts";
 
 /** A served read of any level but strong: the input of the staleness check. */
@@ -85,6 +93,8 @@ export interface ReplicaObserver {
   lagUnknown(entries: number, lagMsMax: number): void;
   /** Leader: a commit was acknowledged while this many datacenters held it on disk. */
   acknowledged(datacentersDurable: number): void;
+  /** Leader: an attempt at a queue message has failed. */
+  attemptFailed?(attempt: FailedAttempt): void;
   /**
    * An entry reached a step here. The time is on the clock shared by all processes of a machine. Called for every
    * entry.

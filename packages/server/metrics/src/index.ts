@@ -3,6 +3,7 @@ export { LagMetrics } from "./lag-metrics.ts";
 export { registerMetrics } from "./metrics.ts";
 export {
   registerCertificate,
+  registerGivenUpMessages,
   registerIdentity,
   registerQueueLength,
   registerRefusals,

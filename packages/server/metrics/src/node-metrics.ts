@@ -60,6 +60,16 @@ export function registerQueueLength(registry: Registry, state: Pick<StateStore, 
   });
 }
 
+/** @returns a function that counts one message */
+export function registerGivenUpMessages(registry: Registry): () => void {
+  const messages = new Counter({
+    name: "kvorum_queue_given_up_total",
+    help: "Queue messages whose last attempt failed while this node was the leader.",
+    registers: [registry],
+  });
+  return () => messages.inc();
+}
+
 /** Prometheus metrics of a node's state file, its checkpoints, its repairs and its archive. */
 export function registerStorage(
   registry: Registry,

@@ -114,6 +114,7 @@ export {
   readOutcome,
   writeOutcome,
 } from "./outcome-codec.ts";
+export { withoutAttempts } from "./queue-codec.ts";
 export type { QueueInspection } from "./queue-inspection.ts";
 export {
   operationFromFinishMessages,

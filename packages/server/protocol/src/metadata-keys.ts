@@ -9,7 +9,7 @@ export const CLIENT_HISTORY_KEY = "kvorum-client-history";
 /** If present, the client answers pings on its Session stream (kv.proto). Earlier releases would reject their frames. */
 export const SESSION_PINGS_KEY = "kvorum-session-pings";
 
-/** If present, the client sends a receipt for the messages that it has taken, when a node asks for one (kv.proto). */
+/** If present, the client sends a receipt for the messages that it has taken, when a node asks for one (kv.proto). It also decodes their attempts. */
 export const SESSION_RECEIPTS_KEY = "kvorum-session-receipts";
 
 /** The datacenter and cluster that open a Replication lane (replication.proto). */

@@ -8,6 +8,7 @@
 //        | u8 4 failed · string code · string message · string leader (empty: unknown)
 //        | u8 5 queue · varint count · deliveries (queue-codec.ts)
 //        | u8 6 databases · varint count · (string name · varint records · varint bytes) | u8 7 database dropped
+//        | u8 8 as 5, then the attempt of each delivery
 // Entry: bytes key · versionstamp · u8 value encoding, plus 128 if an f64 expiry follows (only on request) · bytes value.
 import {
   ByteReader,
@@ -23,7 +24,7 @@ import {
 import { VERSIONSTAMP_BYTES, type Versionstamp, versionstampFromBytes } from "@kvorum/keyspace";
 import type { DatabaseInfo, KvEntry, Outcome, Provenance, ValueEncoding } from "@kvorum/kv";
 import { readWallMs } from "./operation-options.ts";
-import { readDeliveries, writeDeliveries } from "./queue-codec.ts";
+import { readAttempts, readDeliveries, writeAttempts, writeDeliveries } from "./queue-codec.ts";
 
 /** An outcome and the request id of its operation. */
 export interface OutcomeItem {
@@ -48,6 +49,7 @@ const FAILED = 4;
 const QUEUE = 5;
 const DATABASES = 6;
 const DATABASE_DROPPED = 7;
+const QUEUE_WITH_ATTEMPTS = 8;
 const EXPIRES = 0x80;
 const READ_IS_STRONG = 1;
 const READ_PLACE_AS_BEFORE = 2;
@@ -128,10 +130,13 @@ export function writeOutcome(writer: ByteWriter, outcome: Outcome, memory: Place
       writer.string(outcome.message);
       writer.string(outcome.leader ?? "");
       return;
-    case "queue":
-      writer.uint8(QUEUE);
+    case "queue": {
+      const hasAttempts = outcome.deliveries[0]?.attempt !== undefined;
+      writer.uint8(hasAttempts ? QUEUE_WITH_ATTEMPTS : QUEUE);
       writeDeliveries(writer, outcome.deliveries);
+      writeAttempts(writer, hasAttempts ? outcome.deliveries : []);
       return;
+    }
     case "databases":
       writer.uint8(DATABASES);
       writeDatabases(writer, outcome.databases);
@@ -158,6 +163,8 @@ export function readOutcome(reader: ByteReader, memory: PlaceMemory): Outcome {
       return readFailure(reader);
     case QUEUE:
       return { kind: "queue", deliveries: readDeliveries(reader) };
+    case QUEUE_WITH_ATTEMPTS:
+      return { kind: "queue", deliveries: readAttempts(reader, readDeliveries(reader)) };
     case DATABASES:
       return { kind: "databases", databases: readDatabases(reader) };
     case DATABASE_DROPPED:

@@ -2,9 +2,10 @@
 //
 // Step: u8 1 take · varint messagesMax | u8 2 keep · varint count · ids | u8 3 finish · varint count · (id · u8 ok).
 // Id: versionstamp · varint position · varint delivery. Delivery: id · bytes payload.
-import { type ByteReader, type ByteWriter, times } from "@kvorum/base";
+// Attempt: varint number · varint highest number · varint expiries · u8 isolated.
+import { type ByteReader, type ByteWriter, mustExist, times } from "@kvorum/base";
 import { VERSIONSTAMP_BYTES, versionstampFromBytes } from "@kvorum/keyspace";
-import type { Delivery, DeliveryId, QueueStep } from "@kvorum/kv";
+import type { Delivery, DeliveryAttempt, DeliveryId, Outcome, QueueStep } from "@kvorum/kv";
 
 const TAKE = 1;
 const KEEP = 2;
@@ -61,6 +62,38 @@ export function writeDeliveries(writer: ByteWriter, deliveries: readonly Deliver
 /** Payloads are views into the reader's bytes. @throws KvorumError with the reader's code — malformed input */
 export function readDeliveries(reader: ByteReader): readonly Delivery[] {
   return readItems(reader, DELIVERY_ID_BYTES_MIN + 1, (from) => ({ ...readDeliveryId(from), payload: from.bytes() }));
+}
+
+/** Precondition: each delivery has its attempt. */
+export function writeAttempts(writer: ByteWriter, deliveries: readonly Delivery[]): void {
+  for (const { attempt } of deliveries) {
+    const { number, numberMax, expiries, isIsolated } = mustExist(attempt, "the attempt of a delivery");
+    writer.varint(number);
+    writer.varint(numberMax);
+    writer.varint(expiries);
+    writer.uint8(Number(isIsolated));
+  }
+}
+
+/** @returns the deliveries with their attempts */
+export function readAttempts(reader: ByteReader, deliveries: readonly Delivery[]): readonly Delivery[] {
+  return deliveries.map((delivery) => ({ ...delivery, attempt: readAttempt(reader) }));
+}
+
+/** For a client or a peer of 0.10.0 or earlier, which cannot decode them. */
+export function withoutAttempts(outcome: Outcome): Outcome {
+  return outcome.kind === "queue" && outcome.deliveries.length > 0
+    ? { kind: "queue", deliveries: outcome.deliveries.map(({ attempt: _attempt, ...delivery }) => delivery) }
+    : outcome;
+}
+
+function readAttempt(reader: ByteReader): DeliveryAttempt {
+  return {
+    number: reader.varint(),
+    numberMax: reader.varint(),
+    expiries: reader.varint(),
+    isIsolated: reader.uint8() !== 0,
+  };
 }
 
 function readFinished(reader: ByteReader): DeliveryId & { readonly ok: boolean } {

@@ -24,7 +24,7 @@ export const MESSAGE = {
 
 /** The address is that of its ListenerSocket. */
 export interface ListenerAnnouncement extends SocketAddress {
-  /** Absent in 0.10.0. */
+  /** It then also decodes the attempts of deliveries. Absent in 0.10.0. */
   readonly takesOffers?: boolean | undefined;
 }
 

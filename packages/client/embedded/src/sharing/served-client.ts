@@ -9,6 +9,7 @@ import {
   SESSION_FRAME_BYTES,
   type StateChunk,
   sessionFrameCodec,
+  withoutAttempts,
 } from "@kvorum/protocol/session";
 import { PAUSE_UNREAD_MS_MAX, STALLED_CHECKS_MAX } from "../limits.ts";
 import { type HolderAddress, isSecret, isSocketAddress, type SocketAddress } from "./holder-address.ts";
@@ -152,7 +153,7 @@ export class ServedClient {
     this.#runningCount += count;
     store.submitForClient(operation, isConnected, (outcome) => {
       this.#runningCount -= count;
-      this.#answer({ requestId, outcome }, operation);
+      this.#answer({ requestId, outcome: this.#takesOffers ? outcome : withoutAttempts(outcome) }, operation);
     });
   }
 

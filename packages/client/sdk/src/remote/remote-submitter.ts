@@ -13,6 +13,8 @@ import {
   isLongPoll,
   type Operation,
   type Outcome,
+  QUEUE_LEASE_MS,
+  type QueueStep,
   type SequenceRange,
 } from "@kvorum/kv";
 import { realTime } from "@kvorum/runtime";
@@ -76,6 +78,8 @@ export class RemoteSubmitter implements Submitter {
   #nextSweep: { readonly intervalMs: number; readonly cancel: CancelTimer } | null = null;
   /** Runs while nothing is pending. */
   #cancelIdleTimer: CancelTimer | null = null;
+  /** The queue messages that were delivered and not finished. One that a listener has abandoned counts until the sessions close. */
+  #messagesHeld = 0;
 
   constructor(options: RemoteSubmitterOptions) {
     this.clientId = options.clientId;
@@ -296,6 +300,9 @@ export class RemoteSubmitter implements Submitter {
   }
 
   #onOutcome(pending: PendingOperation, outcome: Outcome, target: RemoteDatacenter): void {
+    if (pending.operation.kind === "queue" && outcome.kind === "queue") {
+      this.#messagesHeld = heldAfter(this.#messagesHeld, pending.operation.step, outcome.deliveries.length);
+    }
     if (outcome.kind !== "failed") {
       this.#router.reportSuccess(target, pending.operation, outcome);
       this.#settle(pending, outcome);
@@ -358,7 +365,9 @@ export class RemoteSubmitter implements Submitter {
     this.#clock.tick();
     if (this.#pending.size === 0) {
       this.#stopSweeping();
-      this.#cancelIdleTimer = this.#timers.callAfter(SESSION_IDLE_MS, () => this.#closeSessions(), { unref: true });
+      // A node renews a blocked listener's leases only while the session of its last step is open, and a full listener has no take in flight.
+      const idleMs = this.#messagesHeld > 0 ? QUEUE_LEASE_MS : SESSION_IDLE_MS;
+      this.#cancelIdleTimer = this.#timers.callAfter(idleMs, () => this.#closeSessions(), { unref: true });
       return;
     }
     this.#scheduleSweep(this.#pending.size === this.#polls ? POLL_SWEEP_MS : DEADLINE_SWEEP_MS);
@@ -402,6 +411,7 @@ export class RemoteSubmitter implements Submitter {
 
   /** An open stream keeps the process alive. As in Deno, an idle program exits even without close(). */
   #closeSessions(): void {
+    this.#messagesHeld = 0;
     this.#cancelIdleTimer?.();
     for (const session of this.#sessions.values()) {
       session.close();
@@ -455,4 +465,15 @@ function isLost(pending: PendingOperation, waitedMs: number): boolean {
 /** The timeout of one attempt, for an operation with `leftMs` remaining. */
 function attemptMsOf(leftMs: number): number {
   return Math.max(1, Math.ceil(Math.max(leftMs / 2, Math.min(leftMs, ATTEMPT_MS_MIN))));
+}
+
+function heldAfter(held: number, step: QueueStep, delivered: number): number {
+  switch (step.kind) {
+    case "take":
+      return held + delivered;
+    case "keep":
+      return Math.max(held, step.deliveries.length);
+    case "finish":
+      return Math.max(0, held - step.deliveries.length);
+  }
 }

@@ -1,7 +1,7 @@
 // The context in which a command is applied and records its changes.
 import type { WallMs } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
-import type { WrittenVersion } from "../operations/entry.ts";
+import type { FailedAttempt, WrittenVersion } from "../operations/entry.ts";
 import type { DatabaseStage } from "../state/database-stage.ts";
 import type { ChecksummedWriter } from "./write-checksum.ts";
 
@@ -10,6 +10,7 @@ export interface EntryChanges {
   readonly writtenKeys: WrittenVersion[];
   readonly droppedDatabases: string[];
   readonly queuesChanged: Set<string>;
+  readonly failedAttempts: FailedAttempt[];
 }
 
 export interface ApplyContext {

@@ -1,7 +1,12 @@
 import { createWallMs } from "@kvorum/base";
 import { encodeKey } from "@kvorum/keyspace";
 import { expect, test } from "vitest";
-import { QUEUE_LEASE_MS, QUEUE_SILENT_DELIVERIES_MAX, QUEUE_TAKE_BYTES_MAX } from "../limits.ts";
+import {
+  QUEUE_ISOLATION_EXPIRIES,
+  QUEUE_LEASE_MS,
+  QUEUE_SILENT_DELIVERIES_MAX,
+  QUEUE_TAKE_BYTES_MAX,
+} from "../limits.ts";
 import type { Enqueue } from "../operations/command.ts";
 import { set } from "../testing/fixtures.ts";
 import { TestMachine } from "../testing/machine.ts";
@@ -124,7 +129,32 @@ test("keep: a listener keeps its lease as long as it renews it", () => {
   expect(kv.sweepDueAtMs).toBeNull();
 });
 
-test("lease: a confirmed lease that expires is a failed attempt", () => {
+test("lease: expiries cost no attempt until a message is isolated, and then only if it ran alone", () => {
+  const kv = new TestMachine();
+  kv.commitAt(0, { enqueues: [message(1), message(2)] });
+  let atMs = 0;
+  const expire = () => {
+    atMs += QUEUE_LEASE_MS;
+    return kv.applyAt(atMs, { kind: "sweep", isolates: true }).failedAttempts;
+  };
+  for (let expiries = 0; expiries < QUEUE_ISOLATION_EXPIRIES; expiries++) {
+    const taken = kv.takeAt(atMs);
+    expect(taken.map(({ attempt }) => attempt)).toEqual(
+      new Array(2).fill({ number: 1, numberMax: 1, expiries, isIsolated: false }),
+    );
+    kv.keepAt(atMs, ...taken);
+    expect(expire()).toEqual([]);
+  }
+  kv.commitAt(atMs, { enqueues: [message(3)] });
+  const takes = [kv.takeAt(atMs), kv.takeAt(atMs), kv.takeAt(atMs)];
+  expect(takes.map(payloadsOf)).toEqual([[3], [1], [2]]);
+  kv.keepAt(atMs, ...takes.flat());
+  kv.keepAt(atMs, ...(takes[2] ?? []));
+  expect(expire()).toEqual([{ database: "", cause: "lease", attempt: 1, isLast: true }]);
+  expect(kv.get(["lost"])?.value.data).toEqual(Uint8Array.of(2));
+});
+
+test("lease: before cluster version 7, a confirmed lease that expires is a failed attempt", () => {
   const kv = new TestMachine();
   kv.commitAt(10, { enqueues: [message(1, { backoffMs: [700] })] });
   kv.keepAt(10, ...kv.takeAt(10));

@@ -1,17 +1,23 @@
 // A database's queue. Messages wait until due, are leased to a listener, and are removed when it acknowledges them or
 // every attempt has failed. Delivery is at least once: another listener may redo the work of an unresponsive one.
 //
-// An expired lease counts as a failed attempt only if the listener had confirmed receipt: a delivery whose response was
-// lost in a leader failure must not use up attempts.
+// An expired lease does not say whose fault it is: the response may have been lost, or another job may have ended the listener. So
+// the first expiries cost no attempt, and then the message is isolated: a take returns it alone, and its listener runs nothing else.
+// A keep-alive that names only this message confirms that, and from then on an expiry counts as a failed attempt.
+//
+// Before cluster version 7, a sweep isolates nothing, and every keep-alive confirms. The other rules apply only to isolated messages,
+// so earlier logs replay as they did.
 import { createWallMs, mustExist, type WallMs } from "@kvorum/base";
 import {
+  QUEUE_ISOLATION_EXPIRIES,
   QUEUE_LEASE_MS,
   QUEUE_SILENT_DELIVERIES_MAX,
   QUEUE_TAKE_BYTES_MAX,
   QUEUE_TAKE_MESSAGES_MAX,
   SWEEP_ROWS_MAX,
 } from "../limits.ts";
-import type { Delivery, DeliveryId, Enqueue, QueueStep } from "../operations/command.ts";
+import type { Command, Delivery, DeliveryId, Enqueue, QueueStep } from "../operations/command.ts";
+import type { FailedAttempt } from "../operations/entry.ts";
 import type { Database } from "../state/database-stage.ts";
 import { findDatabaseNumber } from "../state/list-databases.ts";
 import type { MessageId } from "../state/message-id.ts";
@@ -32,6 +38,8 @@ import type { ApplyContext } from "./apply-context.ts";
 import { timerOwner, useDatabase } from "./database-lifetime.ts";
 import { putRecord } from "./records.ts";
 
+export type SweepRules = Pick<Extract<Command, { readonly kind: "sweep" }>, "isolates">;
+
 const LAST_DELIVERY = 0xffff_ffff;
 
 /** The due time of the first waiting message, or null if none is waiting. Leased messages do not count. */
@@ -48,7 +56,13 @@ export function isLeaseOver(reader: StateReader, atMs: WallMs): boolean {
 
 export function enqueueMessage(context: ApplyContext, database: Database, id: MessageId, message: Enqueue): void {
   putMessage(context.writer, database.number, id, message);
-  wait(context, database, id, { deliveries: 0, failures: 0, silentDeliveries: 0, dueAtMs: message.deliverAtMs });
+  wait(context, database, id, {
+    deliveries: 0,
+    failures: 0,
+    silentDeliveries: 0,
+    isIsolated: false,
+    dueAtMs: message.deliverAtMs,
+  });
 }
 
 /** Returns the step's deliveries; only a take has any. A database that does not exist has no messages. */
@@ -62,7 +76,7 @@ export function applyQueueStep(context: ApplyContext, databaseName: string, step
       return take(context, database, step.messagesMax);
     case "keep":
       for (const delivery of step.deliveries) {
-        keep(context, database, delivery);
+        keep(context, database, delivery, { isAlone: step.deliveries.length === 1 });
       }
       return [];
     case "finish":
@@ -74,14 +88,17 @@ export function applyQueueStep(context: ApplyContext, databaseName: string, step
 }
 
 /** Handles an expired lease. The sweep has already removed its timer. */
-export function endLease(context: ApplyContext, database: Database, id: MessageId): void {
+export function endLease(context: ApplyContext, database: Database, id: MessageId, { isolates }: SweepRules): void {
   const status = mustExist(findStatus(context.writer, database.number, id), "the status of a leased message");
   const isConfirmed = status.state.kind === "leased" && status.state.isConfirmed;
-  if (isConfirmed || status.silentDeliveries >= QUEUE_SILENT_DELIVERIES_MAX) {
-    fail(context, database, id, status);
+  const isOwnFault = isConfirmed && (status.isIsolated || !isolates);
+  if (isOwnFault || status.silentDeliveries >= QUEUE_SILENT_DELIVERIES_MAX) {
+    fail(context, database, id, status, "lease");
     return;
   }
-  wait(context, database, id, { ...status, silentDeliveries: status.silentDeliveries + 1, dueAtMs: context.nowMs });
+  const silentDeliveries = status.silentDeliveries + 1;
+  const isIsolated = status.isIsolated || (isolates === true && silentDeliveries >= QUEUE_ISOLATION_EXPIRIES);
+  wait(context, database, id, { ...status, silentDeliveries, isIsolated, dueAtMs: context.nowMs });
 }
 
 function take(context: ApplyContext, database: Database, messagesMax: number): Delivery[] {
@@ -90,24 +107,37 @@ function take(context: ApplyContext, database: Database, messagesMax: number): D
   let bytes = 0;
   const limit = Math.min(messagesMax, QUEUE_TAKE_MESSAGES_MAX);
   for (const { dueAtMs, id } of waitingMessages(writer, database.number, limit)) {
-    const { payload } = mustExist(findMessage(writer, database.number, id), "a message that waits");
+    const { payload, backoffMs } = mustExist(findMessage(writer, database.number, id), "a message that waits");
     bytes += payload.length;
     if (dueAtMs > nowMs || (deliveries.length > 0 && bytes > QUEUE_TAKE_BYTES_MAX)) {
       break;
     }
     const status = mustExist(findStatus(writer, database.number, id), "the status of a message that waits");
+    const { failures, silentDeliveries: expiries, isIsolated } = status;
+    if (isIsolated && deliveries.length > 0) {
+      break;
+    }
     const delivery = Math.min(status.deliveries + 1, LAST_DELIVERY);
     removeWaiting(writer, database.number, id, dueAtMs);
     lease(context, database, id, { ...status, deliveries: delivery, isConfirmed: false });
-    deliveries.push({ ...id, delivery, payload: new Uint8Array(payload) });
+    const attempt = { number: failures + 1, numberMax: backoffMs.length + 1, expiries, isIsolated };
+    deliveries.push({ ...id, delivery, payload: new Uint8Array(payload), attempt });
+    if (isIsolated) {
+      break;
+    }
   }
   return deliveries;
 }
 
-function keep(context: ApplyContext, database: Database, delivery: DeliveryId): void {
+function keep(
+  context: ApplyContext,
+  database: Database,
+  delivery: DeliveryId,
+  { isAlone }: { readonly isAlone: boolean },
+): void {
   const status = endOwnLease(context, database, delivery);
   if (status !== undefined) {
-    lease(context, database, delivery, { ...status, isConfirmed: true });
+    lease(context, database, delivery, { ...status, isConfirmed: isAlone || !status.isIsolated });
   }
 }
 
@@ -119,7 +149,7 @@ function finish(context: ApplyContext, database: Database, delivery: DeliveryId 
   if (delivery.ok) {
     removeMessage(context.writer, database.number, delivery);
   } else {
-    fail(context, database, delivery, status);
+    fail(context, database, delivery, status, "handler");
   }
 }
 
@@ -134,10 +164,18 @@ function endOwnLease({ writer }: ApplyContext, database: Database, delivery: Del
 }
 
 /** Records a failed attempt, and schedules a retry after the next backoff interval, if any. */
-function fail(context: ApplyContext, database: Database, id: MessageId, status: MessageStatus): void {
+function fail(
+  context: ApplyContext,
+  database: Database,
+  id: MessageId,
+  status: MessageStatus,
+  cause: FailedAttempt["cause"],
+): void {
   const message = mustExist(findMessage(context.writer, database.number, id), "a message with a status");
   const pauseMs = message.backoffMs[status.failures];
-  if (pauseMs === undefined) {
+  const isLast = pauseMs === undefined;
+  context.changes.failedAttempts.push({ database: database.name, cause, attempt: status.failures + 1, isLast });
+  if (isLast) {
     removeMessage(context.writer, database.number, id);
     keepUndelivered(context, database, message);
     return;

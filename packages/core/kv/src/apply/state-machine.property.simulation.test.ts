@@ -66,7 +66,7 @@ const queuePlan = fc.record({
 const commandPlan = fc.oneof(
   { weight: 6, arbitrary: writePlan },
   { weight: 4, arbitrary: queuePlan },
-  { weight: 3, arbitrary: fc.constant({ kind: "sweep" as const }) },
+  { weight: 3, arbitrary: fc.constantFrom({ kind: "sweep" } as const, { kind: "sweep", isolates: true } as const) },
   { weight: 1, arbitrary: fc.record({ kind: fc.constant("drop_database" as const), database }) },
 );
 const entryPlan = fc.record({

@@ -139,7 +139,7 @@ export class StateMachine {
       const digest = nextDigest(state.digest, entry, { results, writesChecksum: checksummed.take() });
       const { epoch, index, term, leaderTimeMs } = entry;
       state = { position: { epoch, index }, term, leaderTimeMs, digest };
-      const { commands, writtenKeys, droppedDatabases, queuesChanged } = result;
+      const { commands, writtenKeys, droppedDatabases, queuesChanged, failedAttempts } = result;
       applied.push({
         epoch,
         index,
@@ -147,6 +147,7 @@ export class StateMachine {
         writtenKeys,
         droppedDatabases,
         queuesChanged,
+        failedAttempts,
         digest: formatDigest(digest),
       });
     }
@@ -233,7 +234,7 @@ function applyEntry(
   previousTimeMs: WallMs,
 ): Omit<AppliedEntry, "epoch" | "index" | "digest"> {
   const commands: AppliedCommand[] = [];
-  const changes: EntryChanges = { writtenKeys: [], droppedDatabases: [], queuesChanged: new Set() };
+  const changes: EntryChanges = { writtenKeys: [], droppedDatabases: [], queuesChanged: new Set(), failedAttempts: [] };
   if (entry.kind === "commands") {
     const { epoch, index, leaderTimeMs: nowMs } = entry;
     if (nowMs < previousTimeMs) {
@@ -249,8 +250,8 @@ function applyEntry(
     }
     databases.endEntry((key, row) => writer.addToChecksum(key, row));
   }
-  const { writtenKeys, droppedDatabases, queuesChanged } = changes;
-  return { commands, writtenKeys, droppedDatabases, queuesChanged: [...queuesChanged] };
+  const { writtenKeys, droppedDatabases, queuesChanged, failedAttempts } = changes;
+  return { commands, writtenKeys, droppedDatabases, queuesChanged: [...queuesChanged], failedAttempts };
 }
 
 /** Applies one command of an entry, or returns its deduplicated result. */
@@ -263,7 +264,7 @@ function applyCommand(context: ApplyContext, dedup: DedupStage, command: Command
       return { commitId: null, result: { kind: "queue", deliveries }, repeated: false };
     }
     case "sweep":
-      sweep(context);
+      sweep(context, command);
       return { commitId: null, result: { kind: "done" }, repeated: false };
     case "drop_database":
       dropDatabase(context, command.database);

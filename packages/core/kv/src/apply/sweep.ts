@@ -8,11 +8,11 @@ import { clientKeyOf, recordKey, recordMetadata } from "../state/record-codec.ts
 import { dueTimers, isPending, putTimer, removeTimer, type Timer } from "../state/timers.ts";
 import type { ApplyContext } from "./apply-context.ts";
 import { dropDatabase, idleAtMs } from "./database-lifetime.ts";
-import { endLease } from "./queue.ts";
+import { endLease, type SweepRules } from "./queue.ts";
 import { removeRecord } from "./records.ts";
 
 /** Stops after about SWEEP_ROWS_MAX changed rows; the remaining timers are due immediately. */
-export function sweep(context: ApplyContext): void {
+export function sweep(context: ApplyContext, rules: SweepRules): void {
   const rowsStart = context.writer.rowsChanged;
   for (const timer of dueTimers(context.writer, context.nowMs, SWEEP_ROWS_MAX)) {
     const rowsLeft = SWEEP_ROWS_MAX - (context.writer.rowsChanged - rowsStart);
@@ -20,12 +20,12 @@ export function sweep(context: ApplyContext): void {
       return;
     }
     if (isPending(context.writer, timer)) {
-      fire(context, timer, rowsLeft);
+      fire(context, timer, rowsLeft, rules);
     }
   }
 }
 
-function fire(context: ApplyContext, timer: Timer, rowsMax: number): void {
+function fire(context: ApplyContext, timer: Timer, rowsMax: number, rules: SweepRules): void {
   switch (timer.kind) {
     case "leftovers":
       removeLeftovers(context, timer, rowsMax);
@@ -35,7 +35,7 @@ function fire(context: ApplyContext, timer: Timer, rowsMax: number): void {
       break;
     case "lease":
       removeTimer(context.writer, timer);
-      withOwner(context, timer, (database) => endLease(context, database, timer.messageId));
+      withOwner(context, timer, (database) => endLease(context, database, timer.messageId, rules));
       break;
     case "idle":
       removeTimer(context.writer, timer);

@@ -13,6 +13,8 @@ const KIND_WRITE = 1;
 const KIND_QUEUE = 2;
 const KIND_SWEEP = 3;
 const KIND_DROP_DATABASE = 4;
+/** From cluster version 7. */
+const KIND_ISOLATING_SWEEP = 5;
 
 /**
  * Encodes a validated command into a new buffer.
@@ -58,7 +60,7 @@ function encodeRare(command: Exclude<Command, { kind: "write" }>): Uint8Array {
       writeQueueStep(writer, command.step);
       break;
     case "sweep":
-      writer.uint8(KIND_SWEEP);
+      writer.uint8(command.isolates ? KIND_ISOLATING_SWEEP : KIND_SWEEP);
       break;
     case "drop_database":
       writer.uint8(KIND_DROP_DATABASE);
@@ -77,6 +79,8 @@ function readCommand(reader: ByteReader): Command {
       return { kind: "queue", database: readDatabaseName(reader), step: readQueueStep(reader) };
     case KIND_SWEEP:
       return { kind: "sweep" };
+    case KIND_ISOLATING_SWEEP:
+      return { kind: "sweep", isolates: true };
     case KIND_DROP_DATABASE:
       return { kind: "drop_database", database: readDatabaseName(reader) };
   }

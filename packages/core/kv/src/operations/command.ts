@@ -82,6 +82,19 @@ export interface DeliveryId {
 /** A message leased to a listener until its deadline. */
 export interface Delivery extends DeliveryId {
   readonly payload: Uint8Array;
+  /** Absent if it has passed through a node or holder of 0.10.0 or earlier. */
+  readonly attempt?: DeliveryAttempt;
+}
+
+export interface DeliveryAttempt {
+  /** 1-based. A delivery whose lease expires may not count as an attempt. */
+  readonly number: number;
+  /** If that one fails, the message is given up. */
+  readonly numberMax: number;
+  /** The expired leases that did not count. */
+  readonly expiries: number;
+  /** The message may be what ends its listeners, so its listener runs no other beside it. */
+  readonly isIsolated: boolean;
 }
 
 /** A queue listener's request, executed through the log. */
@@ -103,8 +116,9 @@ export type Command =
   /**
    * Processes a bounded part of the work that is due by leader time: removes expired records, redelivers messages whose
    * listener was lost, and removes records of dropped databases.
+   * @property isolates the rule for expired leases from cluster version 7 (apply/queue.ts)
    */
-  | { readonly kind: "sweep" }
+  | { readonly kind: "sweep"; readonly isolates?: true }
   | { readonly kind: "drop_database"; readonly database: string };
 
 export type CommandResult =

@@ -39,6 +39,16 @@ export interface WrittenVersion extends WrittenKey {
   readonly versionstamp: Versionstamp;
 }
 
+/** An attempt at a queue message that has failed. */
+export interface FailedAttempt {
+  readonly database: string;
+  readonly cause: "handler" | "lease";
+  /** 1-based. */
+  readonly attempt: number;
+  /** The message was given up. */
+  readonly isLast: boolean;
+}
+
 export interface AppliedEntry {
   readonly epoch: Epoch;
   readonly index: LogIndex;
@@ -50,6 +60,7 @@ export interface AppliedEntry {
   readonly droppedDatabases: readonly string[];
   /** Databases whose queue may have newly due messages: waiting listeners should poll again. */
   readonly queuesChanged: readonly string[];
+  readonly failedAttempts: readonly FailedAttempt[];
   /** Rolling digest after this entry: eight hex digits. */
   readonly digest: string;
 }

@@ -5,6 +5,7 @@
 //   number · 03 · f64 due · id       -> empty: an index of waiting messages by due time
 //
 // A status is u8 version (1) · u32 deliveries · u16 failed attempts · u16 silent deliveries · u8 state · f64 time.
+// That of an isolated message has version 2.
 import { ByteReader, ByteWriter, successorOf, type WallMs } from "@kvorum/base";
 import { readTimestamp, writeTimestamp } from "../codec/command-fields.ts";
 import { ENQUEUE_BYTES_MIN, readEnqueue, writeEnqueue } from "../codec/enqueue-codec.ts";
@@ -17,8 +18,10 @@ export interface MessageStatus {
   /** How many times it has been delivered. */
   readonly deliveries: number;
   readonly failures: number;
-  /** Deliveries whose lease expired without a listener's confirmation. */
+  /** Deliveries whose lease expired without counting as a failed attempt. */
   readonly silentDeliveries: number;
+  /** It is delivered and run alone. Only an isolating sweep sets this. */
+  readonly isIsolated: boolean;
   readonly state:
     | { readonly kind: "waiting"; readonly dueAtMs: WallMs }
     /** Invariant: a timer exists at `untilMs`. Confirmed: a listener has acknowledged receipt. */
@@ -29,6 +32,7 @@ export interface MessageStatus {
 export const ROWS_PER_MESSAGE = { waiting: 3, leased: 2 } as const;
 
 const STATUS_VERSION = 1;
+const ISOLATED_STATUS_VERSION = 2;
 const STATUS_BYTES = 18;
 const STATE_WAITING = 0;
 const STATE_LEASED = 1;
@@ -112,9 +116,9 @@ export function findStatusInRow(
   return reader.uint8() === PART_STATUS ? { id: readMessageId(reader), status: decodeStatus(row) } : undefined;
 }
 
-function encodeStatus({ deliveries, failures, silentDeliveries, state }: MessageStatus): Uint8Array {
+function encodeStatus({ deliveries, failures, silentDeliveries, isIsolated, state }: MessageStatus): Uint8Array {
   const writer = new ByteWriter(STATUS_BYTES);
-  writer.uint8(STATUS_VERSION);
+  writer.uint8(isIsolated ? ISOLATED_STATUS_VERSION : STATUS_VERSION);
   writer.uint32(deliveries);
   writer.uint16(failures);
   writer.uint16(silentDeliveries);
@@ -131,10 +135,16 @@ function encodeStatus({ deliveries, failures, silentDeliveries, state }: Message
 function decodeStatus(row: Uint8Array): MessageStatus {
   const reader = openRow(row);
   const version = reader.uint8();
-  if (version !== STATUS_VERSION) {
-    reader.fail(`version ${version}, known is ${STATUS_VERSION}`);
+  const isIsolated = version === ISOLATED_STATUS_VERSION;
+  if (version !== STATUS_VERSION && !isIsolated) {
+    reader.fail(`version ${version}, known are ${STATUS_VERSION} and ${ISOLATED_STATUS_VERSION}`);
   }
-  const counts = { deliveries: reader.uint32(), failures: reader.uint16(), silentDeliveries: reader.uint16() };
+  const counts = {
+    deliveries: reader.uint32(),
+    failures: reader.uint16(),
+    silentDeliveries: reader.uint16(),
+    isIsolated,
+  };
   const code = reader.uint8();
   const atMs = readTimestamp(reader);
   reader.end();

@@ -7,6 +7,7 @@ import {
   COMMIT_WINDOW_MAX,
   EPHEMERAL_DATABASE_PREFIX,
   EPHEMERAL_IDLE_MS,
+  QUEUE_ISOLATION_EXPIRIES,
   QUEUE_LEASE_MS,
   QUEUE_SILENT_DELIVERIES_MAX,
 } from "../limits.ts";
@@ -36,6 +37,7 @@ interface NaiveMessage {
   delivery: number;
   failures: number;
   silent: number;
+  isIsolated?: true;
   /** The due time while waiting; otherwise the lease expiry. */
   atMs: number;
   state: "waiting" | "leased" | "confirmed";
@@ -77,7 +79,7 @@ export class NaiveModel {
       case "queue":
         return { kind: "queue", deliveries: this.#step(command.database, command.step, moment) };
       case "sweep":
-        this.#sweep(moment);
+        this.#sweep(moment, command.isolates === true);
         return { kind: "done" };
       case "drop_database":
         this.databases.delete(command.database);
@@ -149,7 +151,7 @@ export class NaiveModel {
     for (const delivery of step.deliveries) {
       const message = [...database.queue].find((candidate) => isDelivery(candidate, delivery));
       if (message !== undefined && step.kind === "keep") {
-        message.state = "confirmed";
+        message.state = message.isIsolated && step.deliveries.length > 1 ? "leased" : "confirmed";
         message.atMs = moment.nowMs + QUEUE_LEASE_MS;
       } else if (message !== undefined && "ok" in delivery && delivery.ok) {
         database.queue.delete(message);
@@ -161,7 +163,7 @@ export class NaiveModel {
   }
 
   /** Processes due items one at a time, earliest first. */
-  #sweep(moment: Moment): void {
+  #sweep(moment: Moment, isolates: boolean): void {
     const { nowMs } = moment;
     for (const [name, database] of this.databases) {
       if (name.startsWith(EPHEMERAL_DATABASE_PREFIX) && database.usedAtMs + EPHEMERAL_IDLE_MS <= nowMs) {
@@ -179,7 +181,7 @@ export class NaiveModel {
         atMs: message.state === "waiting" ? Number.POSITIVE_INFINITY : message.atMs,
         order: `2 ${padded(database.madeAt)} ${idOf(message)}`,
         isPending: () => true,
-        fire: () => endLease(database, message, moment),
+        fire: () => endLease(database, message, moment, isolates),
       })),
     ]);
     due.sort((a, b) => a.atMs - b.atMs || (a.order < b.order ? -1 : 1));
@@ -227,12 +229,15 @@ function take(database: NaiveDatabase, messagesMax: number, { nowMs }: Moment): 
   const due = [...database.queue]
     .filter(({ state, atMs }) => state === "waiting" && atMs <= nowMs)
     .sort((a, b) => a.atMs - b.atMs || (idOf(a) < idOf(b) ? -1 : 1));
-  return due.slice(0, messagesMax).map((message) => {
+  const firstIsolated = due.findIndex(({ isIsolated }) => isIsolated);
+  const count = firstIsolated === -1 ? messagesMax : Math.min(messagesMax, Math.max(1, firstIsolated));
+  return due.slice(0, count).map((message) => {
     message.state = "leased";
     message.atMs = nowMs + QUEUE_LEASE_MS;
     message.delivery += 1;
-    const { versionstamp, position, delivery, enqueue } = message;
-    return { versionstamp, position, delivery, payload: enqueue.payload };
+    const { versionstamp, position, delivery, enqueue, failures, silent, isIsolated = false } = message;
+    const attempt = { number: failures + 1, numberMax: enqueue.backoffMs.length + 1, expiries: silent, isIsolated };
+    return { versionstamp, position, delivery, payload: enqueue.payload, attempt };
   });
 }
 
@@ -240,11 +245,15 @@ function isDelivery(message: NaiveMessage, delivery: DeliveryId): boolean {
   return message.state !== "waiting" && idOf(message) === idOf(delivery) && message.delivery === delivery.delivery;
 }
 
-function endLease(database: NaiveDatabase, message: NaiveMessage, moment: Moment): void {
-  if (message.state === "confirmed" || message.silent === QUEUE_SILENT_DELIVERIES_MAX) {
+function endLease(database: NaiveDatabase, message: NaiveMessage, moment: Moment, isolates: boolean): void {
+  const isExcused = isolates && !message.isIsolated;
+  if ((message.state === "confirmed" && !isExcused) || message.silent === QUEUE_SILENT_DELIVERIES_MAX) {
     fail(database, message, moment);
   } else {
     message.silent += 1;
+    if (isolates && message.silent >= QUEUE_ISOLATION_EXPIRIES) {
+      message.isIsolated = true;
+    }
     message.state = "waiting";
     message.atMs = moment.nowMs;
   }

@@ -55,7 +55,7 @@ class Acknowledgements {
   }
 }
 
-type TimedEntry = Omit<VisibleEntry, "term" | "undo" | "digest" | "queuesChanged"> & {
+type TimedEntry = Omit<VisibleEntry, "term" | "undo" | "digest" | "queuesChanged" | "failedAttempts"> & {
   readonly commitAtMs: InstantMs;
 };
 
@@ -244,6 +244,12 @@ export class VisibleEntries {
       adversary.applied(entry.undo, writes, { appliedAtMs: now, isCommitTimePending, previousAsOfMs });
     }
     router.entryVisible(entry);
+    // Only the leader that has proposed the entry reports them, so neither another replica nor a replay counts them again.
+    if (entry.failedAttempts.length > 0 && role.kind === "voter" && role.isLeader && entry.term === role.term) {
+      for (const attempt of entry.failedAttempts) {
+        this.#options.observer.attemptFailed?.(attempt);
+      }
+    }
     if (role.kind === "learner") {
       this.#observeLag(writes, now);
     }

@@ -5,16 +5,18 @@ import type { Configuration } from "@kvorum/raft";
 import type { ReplicaObserver } from "../observer.ts";
 
 /** Raise it with every change to peer messages or to the result of applying a command. */
-export const PROTOCOL_VERSION = 6;
+export const PROTOCOL_VERSION = 7;
 /**
  * The latest protocol version that changed what a log may contain. The cluster version stops there, so that a release whose
  * messages alone differ can still join the cluster and read its archive.
  */
-export const CLUSTER_VERSION_MAX = 5;
+export const CLUSTER_VERSION_MAX = 7;
 /** The version of releases that do not negotiate. */
 export const PROTOCOL_VERSION_MIN = 1;
 /** The version from which a configuration may have the members' regions. */
 export const REGIONS_VERSION = 4;
+/** The version from which a sweep may isolate a queue message whose leases keep expiring. */
+export const ISOLATION_VERSION = 7;
 
 /** The version last negotiated with a datacenter; undefined if it has not been reached since this process started. */
 export type FindPeerVersion = (datacenter: DatacenterId) => number | undefined;

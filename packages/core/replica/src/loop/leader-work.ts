@@ -2,7 +2,7 @@
 import { createWallMs, type DatacenterId, type InstantMs, type WallMs } from "@kvorum/base";
 import { encodePayload, isLeaseOver, queueReadyAtMs } from "@kvorum/kv";
 import type { Applier } from "../apply/applier.ts";
-import type { ClusterVersion } from "../cluster/cluster-version.ts";
+import { type ClusterVersion, ISOLATION_VERSION } from "../cluster/cluster-version.ts";
 import type { QuorumClock } from "../cluster/quorum-clock.ts";
 import { CLOCK_TOLERANCE_MS } from "../limits.ts";
 import type { Clock } from "../ports/clock.ts";
@@ -100,7 +100,7 @@ export class LeaderWork {
     { wallNow, leaderTimeMs }: Record<"wallNow" | "leaderTimeMs", WallMs>,
     now: InstantMs,
   ): void {
-    const { applier, state } = this.#options;
+    const { applier, state, clusterVersion } = this.#options;
     this.#sweeper.tick(
       {
         mayServe: this.#mayServe,
@@ -109,6 +109,7 @@ export class LeaderWork {
         // Setting the time back needs an entry, even if no client writes.
         sweepDueAtMs: leaderTimeMs < role.leaderTimeMs ? wallNow : applier.sweepDueAtMs,
         endsLeases: () => state.read((reader) => isLeaseOver(reader, leaderTimeMs)),
+        mayIsolate: clusterVersion.current >= ISOLATION_VERSION,
         wallNow,
         now,
       },

@@ -29,6 +29,7 @@ const NOTHING: AppliedEntry = {
   writtenKeys: [],
   droppedDatabases: [],
   queuesChanged: [],
+  failedAttempts: [],
   digest: "00000000",
 };
 

@@ -16,6 +16,7 @@ import {
   SESSION_FRAME_BYTES,
   SESSION_RECEIPTS_KEY,
   type SessionFrame,
+  withoutAttempts,
 } from "@kvorum/protocol";
 import type { HeldMessages } from "../held-messages.ts";
 import {
@@ -135,7 +136,8 @@ export class Session {
         this.#offer(requestId, outcome.deliveries);
       }
       const isOverUnreadLimit = operation.kind === "read" && this.#outgoingBytes > UNREAD_BYTES_MAX;
-      this.#complete({ requestId, outcome: isOverUnreadLimit ? UNREAD_LIMIT_EXCEEDED : outcome }, arrivedAtMs);
+      const decodable = this.#offers === undefined ? withoutAttempts(outcome) : outcome;
+      this.#complete({ requestId, outcome: isOverUnreadLimit ? UNREAD_LIMIT_EXCEEDED : decodable }, arrivedAtMs);
     });
   }
 

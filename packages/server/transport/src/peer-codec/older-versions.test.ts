@@ -9,9 +9,26 @@ test("version 5: gets neither a voter's timestamps nor a negative age", () => {
   const plain: PeerMessage = { kind: "raft", epoch: createEpoch(0), message };
   const echoMs = createInstantMs(7);
   const stamped = { ...plain, askedAtMs: echoMs, age: { echoMs, completeAgeMs: -3 } };
-  expect([toVersion(6, stamped), toVersion(5, stamped), ...toVersion1(stamped)]).toEqual([stamped, plain, plain]);
+  expect(toVersion(6, stamped)).toEqual(stamped);
+  expect(toVersion(5, stamped)).toEqual(plain);
+  expect(toVersion1(stamped)).toEqual([plain]);
   const agesMs = [-3, 3, Number.NaN].map((completeAgeMs) =>
     toVersion(5, { kind: "ship_entries", completeAgeMs } as PeerMessage),
   );
   expect(agesMs).toMatchObject([{ completeAgeMs: 0 }, { completeAgeMs: 3 }, { completeAgeMs: Number.NaN }]);
+});
+
+test("version 6: gets deliveries without their attempts", () => {
+  const delivery = { versionstamp: new Uint8Array(10), position: 0, delivery: 1, payload: Uint8Array.of(1) };
+  const attempt = { number: 1, numberMax: 6, expiries: 0, isIsolated: false };
+  const responseWith = (it: object) =>
+    ({
+      kind: "forward_response",
+      requestId: 1,
+      outcome: { kind: "queue", deliveries: [it] },
+    }) as unknown as PeerMessage;
+  const current = responseWith({ ...delivery, attempt });
+  expect(toVersion(7, current)).toEqual(current);
+  expect(toVersion(6, current)).toEqual(responseWith(delivery));
+  expect(toVersion1(current)).toEqual([responseWith(delivery)]);
 });

@@ -1,6 +1,7 @@
-// Translation to and from peer protocol versions 1 to 5. Replicas use only the current messages; the codecs read all versions.
+// Translation to and from peer protocol versions 1 to 6. Replicas use only the current messages; the codecs read all versions.
 
 import type { Operation } from "@kvorum/kv";
+import { withoutAttempts } from "@kvorum/protocol";
 import type { PeerHeartbeat, PeerMessage } from "@kvorum/replica";
 import { EMPTY_HEARTBEAT } from "./control-codec.ts";
 
@@ -11,7 +12,7 @@ const DISK_FULL_PING_ID = 2 ** 47;
 
 /** Messages with the same effect, all of which a version 1 peer can decode. */
 export function toVersion1(current: PeerMessage): readonly PeerMessage[] {
-  const message = toVersion5(current);
+  const message = toVersion5(toVersion6(current));
   switch (message.kind) {
     case "raft": {
       const { commits, ...raft } = message;
@@ -62,12 +63,18 @@ function splitHeartbeat({ digest, announcement, isDiskFull }: PeerHeartbeat): re
 
 /** Messages that a peer of this version can decode, except that version 1 needs `toVersion1` too. */
 export function toVersion(version: number, current: PeerMessage): PeerMessage {
-  const message = version <= 5 ? toVersion5(current) : current;
+  const inVersion6 = version <= 6 ? toVersion6(current) : current;
+  const message = version <= 5 ? toVersion5(inVersion6) : inVersion6;
   if (version <= 3 && message.kind === "forward_inquiry") {
     // Such a leader cannot cancel a take: a message that it leases is redelivered.
     return { kind: "forward_inquiry", requestId: message.requestId };
   }
   return version <= 2 ? toVersion2(message) : message;
+}
+
+/** A listener then neither numbers its attempts nor runs a message alone. */
+function toVersion6(message: PeerMessage): PeerMessage {
+  return message.kind === "forward_response" ? { ...message, outcome: withoutAttempts(message.outcome) } : message;
 }
 
 /** Voters exchange no timestamps, and a learner ignores a proof whose age is negative. An age of 0 is a weaker proof. */

@@ -16,7 +16,7 @@ const TIMEOUT_MS = 60_000;
 const POOL_THREADS = 2;
 
 const settings = JSON.parse(isMainThread ? process.argv[2] : getEnvironmentData("settings"));
-const { id, kind, concurrency, listens, target, logPath, module } = settings;
+const { id, kind, concurrency, listens, target, logPath, module, watched } = settings;
 setEnvironmentData("settings", JSON.stringify(settings));
 
 function note(event, job) {
@@ -60,6 +60,14 @@ async function startPool() {
   return pool;
 }
 
+async function noteGivenUp(kv) {
+  for await (const entries of kv.watch(watched)) {
+    for (const { value } of entries.filter((entry) => entry.value !== null)) {
+      note("givenUp", value.id);
+    }
+  }
+}
+
 /** @returns the handler of commands */
 async function startListener() {
   const pool = kind === "piscina" || kind === "tinypool" ? await startPool() : undefined;
@@ -67,6 +75,10 @@ async function startListener() {
   const handle = async (job) => {
     note("start", job.id);
     await (pool?.run(job) ?? work(job));
+    if (job.crashes) {
+      note("crash", job.id);
+      process.kill(process.pid, "SIGKILL");
+    }
     if (readFileSync(logPath, "utf8").split(`"event":"throw","job":${job.id}}`).length <= job.throws) {
       note("throw", job.id);
       // Not an Error, so that its report is one line.
@@ -75,11 +87,14 @@ async function startListener() {
     note("succeed", job.id);
   };
   note("open");
-  return async ({ command, jobs, options }) => {
+  if (watched.length > 0) {
+    void noteGivenUp(kv);
+  }
+  return async ({ command, messages }) => {
     if (command === "listen" && listens) {
       await kv.listenQueue(handle, ...(module ? [{ concurrency }] : []));
     } else if (command === "enqueue") {
-      for (const job of jobs) {
+      for (const { job, options } of messages) {
         await kv.enqueue(job, options);
       }
       note("enqueued");

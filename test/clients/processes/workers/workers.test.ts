@@ -1,21 +1,19 @@
 // Generated queue workers: processes, threads and thread pools, on an embedded store or a node. The oracle is the jobs' own log.
-// KVORUM_WORKER_SEEDS=1..200 chooses the seeds, and KVORUM_CHECKOUT a built checkout in place of these sources.
+// KVORUM_WORKER_SEEDS=1..200 chooses the seeds, and KVORUM_CHECKOUT a built checkout in place of this one.
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { createSharedDirectory, seedsOf } from "@kvorum/runtime/testing";
-import { beforeAll, test } from "vitest";
-import { NodeProcess } from "../../support/node-process.ts";
-import { ROOT } from "../../support/run-tool.ts";
-import { drawPlan, type Plan } from "./draw-workers.ts";
+import { expect, test } from "vitest";
+import { NodeProcess } from "../../../support/node-process.ts";
+import { ROOT } from "../../../support/run-tool.ts";
+import { drawPlan, type Job, type Plan } from "./draw-workers.ts";
 import { type LogEntry, type RunOptions, WorkerRun } from "./run-workers.ts";
 
-const CHECKOUT = process.env.KVORUM_CHECKOUT;
-const BUILT = CHECKOUT && join(CHECKOUT, "packages", "kvorum", "dist");
-const MODULE = pathToFileURL(
-  BUILT ? join(BUILT, "index.js") : join(ROOT, "packages", "kvorum", "src", "index.ts"),
-).href;
+const USUAL_SEEDS = [4, 5, 6, 7];
+const BUILT = join(process.env.KVORUM_CHECKOUT ?? ROOT, "packages", "kvorum", "dist");
+const MODULE = pathToFileURL(join(BUILT, "index.js")).href;
 /** It installs Deno's binary at its first run. */
 const DENO_LAUNCHER = join(ROOT, "node_modules", "deno", "bin.cjs");
 const DEFAULT_CONCURRENCY = 100;
@@ -24,14 +22,11 @@ const deno = execFileSync(process.execPath, [DENO_LAUNCHER, "eval", "--no-config
 }).trim();
 const root = createSharedDirectory();
 
-// A process fills the compile cache when it exits. Without this one, every worker of a first run would compile the sources.
-beforeAll(() => {
-  const program = "(await (await import(process.argv[1])).openKv(process.argv[2])).close()";
-  execFileSync(process.execPath, ["--input-type=module", "--eval", program, MODULE, join(root, "first")]);
-});
-
-/** A job starts again only after it has thrown, or its worker was killed. No worker runs more jobs than its concurrency, or closes during one. */
-function checkLog({ workers }: Plan, log: readonly LogEntry[]): void {
+/**
+ * A job starts again only after it has thrown, or its worker was killed. No worker runs more jobs than its concurrency, or closes during one.
+ * Only a job that ends its process is given up.
+ */
+function checkLog({ workers, jobs: planned }: Plan, log: readonly LogEntry[]): void {
   const running = workers.map(() => new Set<number | undefined>());
   const killed = new Set<number>();
   /** The worker of each job's latest run, unless that run threw. */
@@ -54,6 +49,14 @@ function checkLog({ workers }: Plan, log: readonly LogEntry[]): void {
       }
     } else if (event === "kill") {
       killed.add(worker);
+    } else if (event === "crash") {
+      // Its acknowledgements in flight are lost too.
+      jobs.clear();
+      for (const [owned] of [...owners].filter(([, owner]) => owner === worker)) {
+        owners.delete(owned);
+      }
+    } else if (event === "givenUp" && !planned.some(({ id, crashes }) => id === job && crashes)) {
+      throw new Error(`the healthy job ${job} was given up`);
     } else if (event === "closed" && jobs.size > 0) {
       throw new Error(`worker ${worker} closed during the jobs ${[...jobs]}`);
     }
@@ -76,16 +79,29 @@ async function runPlan(plan: Plan, options: Omit<RunOptions, "check">, signal: A
 /** Deno has no option for concurrency, and its listeners do not notice a message that another process has left behind. */
 function forDeno(plan: Plan): Plan | undefined {
   const workers = plan.workers.map((worker) => ({ ...worker, kind: "process", concurrency: undefined }) as const);
-  return plan.store === "directory" && plan.shutdowns.length === 0 ? { ...plan, workers } : undefined;
+  return plan.store === "directory" && plan.shutdowns.length === 0 && !plan.jobs.some(({ crashes }) => crashes)
+    ? { ...plan, workers }
+    : undefined;
 }
 
-test.concurrent.for(seedsOf("KVORUM_WORKER_SEEDS", "474..476"))(
+test("queue workers: the usual seeds kill and close a worker during a job, end a process, and fill a node's listener", () => {
+  const plans = USUAL_SEEDS.map(drawPlan);
+  expect(plans.map(({ duringJob }) => duringJob?.how)).toEqual(expect.arrayContaining(["graceful", "kill"]));
+  expect(plans.some(({ jobs }) => jobs.some(({ crashes }) => crashes))).toBe(true);
+  const awaitsThenComputes = ({ phases: [first, second] }: Job) =>
+    first?.kind === "await" && first.durationMs > 500 && second?.kind === "compute";
+  const isFull = ({ store, workers, jobs }: Plan) =>
+    store === "cluster" && workers[0]?.concurrency === 1 && jobs.some(awaitsThenComputes);
+  expect(plans.some(isFull)).toBe(true);
+});
+
+test.concurrent.for(seedsOf("KVORUM_WORKER_SEEDS", `${USUAL_SEEDS[0]}..${USUAL_SEEDS.at(-1)}`))(
   "queue workers: with seed %i a job that succeeds in a living worker runs once, within its concurrency",
-  { timeout: 180_000 },
+  { timeout: 300_000 },
   async (seed, { signal }) => {
     const plan = drawPlan(seed);
     await using node = plan.store === "cluster" ? await NodeProcess.create() : undefined;
-    node?.start({}, BUILT ? join(BUILT, "kvorum-node.js") : undefined);
+    node?.start({}, join(BUILT, "kvorum-node.js"));
     await node?.untilServing();
     const directory = join(root, `seed-${seed}`);
     const target = node?.address ?? join(directory, "store");

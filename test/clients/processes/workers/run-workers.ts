@@ -5,10 +5,11 @@ import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { mustExist } from "@kvorum/base";
-import type { Plan, Shutdown, WorkerPlan } from "./draw-workers.ts";
+import type { Job, Plan, Shutdown, WorkerPlan } from "./draw-workers.ts";
 
 const PROGRAM = join(import.meta.dirname, "worker-program.mjs");
-const DRAWN_FAILURE = "Exception in queue handler drawn";
+/** A drawn exception, and the holder's warning about a job that ended its process. */
+const EXPECTED_OUTPUT = /^Exception in queue handler.* drawn$|\[queue_attempt_failed\]|--trace-warnings/;
 const RETRY_MS = 50;
 /** Messages are delivered in the order in which they are due, so this job follows any that a lost acknowledgement has left behind. */
 const LAST_JOB = { id: -1, phases: [], throws: 0 };
@@ -17,7 +18,7 @@ const LAST_JOB_DELAY_MS = { usual: 2 * RETRY_MS, afterShutdown: 5_500 };
 export interface LogEntry {
   readonly worker: number;
   /** `kill` is written just before the worker is killed. */
-  readonly event: "open" | "enqueued" | "start" | "throw" | "succeed" | "closed" | "kill";
+  readonly event: "open" | "enqueued" | "start" | "throw" | "succeed" | "closed" | "kill" | "crash" | "givenUp";
   readonly job?: number;
 }
 
@@ -40,7 +41,9 @@ export class WorkerRun implements AsyncDisposable {
   readonly #exits: Promise<unknown>[] = [];
   readonly #killed = new Set<number>();
   readonly #events = new EventEmitter().setMaxListeners(0);
+  readonly #restarts = new Map<number, number>();
   #failure = "";
+  #isDisposed = false;
 
   constructor(plan: Plan, options: RunOptions) {
     this.#plan = plan;
@@ -54,9 +57,9 @@ export class WorkerRun implements AsyncDisposable {
     return lines.map((line): LogEntry => JSON.parse(line));
   }
 
-  /** Resolves once every job has succeeded, and every worker that was not killed has exited with 0. */
+  /** Resolves once every job has succeeded or, if it ends its process, was given up, and every worker that was not killed has exited with 0. */
   async run(): Promise<void> {
-    const { workers, jobs, shutdowns } = this.#plan;
+    const { workers, jobs, shutdowns, duringJob } = this.#plan;
     const last = workers.length - 1;
     for (const worker of workers) {
       this.#start(worker);
@@ -65,24 +68,35 @@ export class WorkerRun implements AsyncDisposable {
     }
     await Promise.all(workers.map(({ id }) => this.#until("open", { worker: id })));
     // Without a shutdown a job has no attempt to spare, so a failure that it did not cause loses it.
-    const backoffSchedule = Array.from({ length: shutdowns.length > 0 ? 5 : 2 }, () => RETRY_MS);
-    this.#send(last, { command: "enqueue", jobs, options: { backoffSchedule } });
+    const messages = jobs.map((job) => {
+      const backoffSchedule = Array.from({ length: shutdowns.length > 0 ? 5 : job.throws }, () => RETRY_MS);
+      return { job, options: { backoffSchedule, keysIfUndelivered: [undeliveredKeyOf(job)] } };
+    });
+    this.#send(last, { command: "enqueue", messages });
     await this.#until("enqueued", { worker: last });
-    for (const { id } of workers) {
+    if (duringJob !== undefined) {
+      this.#send(duringJob.worker, { command: "listen" });
+      await this.#until("start", { job: duringJob.atStartOfJob });
+    }
+    for (const { id } of workers.filter((it) => it.id !== duringJob?.worker)) {
       this.#send(id, { command: "listen" });
     }
     await Promise.all([
       ...shutdowns.map((shutdown) => this.#shutDown(shutdown)),
-      ...jobs.map(({ id }) => this.#until("succeed", { job: id })),
+      ...jobs.map(({ id, crashes }) => this.#until(crashes ? "givenUp" : "succeed", { job: id })),
     ]);
-    const delay = shutdowns.length > 0 ? LAST_JOB_DELAY_MS.afterShutdown : LAST_JOB_DELAY_MS.usual;
-    this.#send(last, { command: "enqueue", jobs: [LAST_JOB], options: { delay } });
+    const delay =
+      shutdowns.length > 0 || jobs.some(({ crashes }) => crashes)
+        ? LAST_JOB_DELAY_MS.afterShutdown
+        : LAST_JOB_DELAY_MS.usual;
+    this.#send(last, { command: "enqueue", messages: [{ job: LAST_JOB, options: { delay } }] });
     await this.#until("succeed", { job: LAST_JOB.id });
     const remaining = workers.filter(({ id }) => !shutdowns.some(({ worker }) => worker === id));
     await Promise.all(remaining.map(({ id }) => this.#closeGracefully(id)));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#isDisposed = true;
     for (const child of this.#children) {
       child.kill("SIGKILL");
     }
@@ -92,21 +106,31 @@ export class WorkerRun implements AsyncDisposable {
   #start(worker: WorkerPlan): void {
     const { runtime, target, module } = this.#options;
     const [program, ...flags] = runtime;
-    const settings = JSON.stringify({ ...worker, target, module, logPath: this.#logPath });
+    const { jobs } = this.#plan;
+    const watched = jobs.some(({ crashes }) => crashes)
+      ? [...new Map(jobs.map(undeliveredKeyOf).map((key) => [key[1], key])).values()]
+      : [];
+    const settings = JSON.stringify({ ...worker, target, module, watched, logPath: this.#logPath });
     const child = spawn(program, [...flags, PROGRAM, settings], { env: { ...process.env, DENO_NO_UPDATE_CHECK: "1" } });
     const fail = (text: string): void => {
       this.#failure += `worker ${worker.id}: ${text}\n`;
       this.#events.emit("change");
     };
     child.stdout.on("data", () => this.#events.emit("change"));
-    createInterface(child.stderr).on("line", (line) => line === DRAWN_FAILURE || fail(line));
-    child.on(
-      "exit",
-      (code, signal) => code === 0 || this.#killed.has(worker.id) || fail(`ended with ${code ?? signal}`),
-    );
+    createInterface(child.stderr).on("line", (line) => EXPECTED_OUTPUT.test(line) || fail(line));
+    child.on("exit", (code, signal) => {
+      const crashes = this.log.filter((entry) => entry.worker === worker.id && entry.event === "crash").length;
+      if (crashes > (this.#restarts.get(worker.id) ?? 0) && !this.#isDisposed) {
+        this.#restarts.set(worker.id, (this.#restarts.get(worker.id) ?? 0) + 1);
+        this.#start(worker);
+        this.#send(worker.id, { command: "listen" });
+      } else if (code !== 0 && !this.#killed.has(worker.id)) {
+        fail(`ended with ${code ?? signal}`);
+      }
+    });
     child.on("error", (error) => fail(error.message));
-    this.#children.push(child);
-    this.#exits.push(new Promise((resolve) => child.on("close", resolve)));
+    this.#children[worker.id] = child;
+    this.#exits[worker.id] = new Promise((resolve) => child.on("close", resolve));
   }
 
   async #shutDown({ worker, how, atStartOfJob }: Shutdown): Promise<void> {
@@ -154,4 +178,9 @@ export class WorkerRun implements AsyncDisposable {
   #childOf(worker: number): ChildProcessWithoutNullStreams {
     return mustExist(this.#children[worker], "a worker");
   }
+}
+
+/** All other jobs share a key, since a watch has at most ten. */
+function undeliveredKeyOf({ id, crashes }: Job): readonly [string, number | string] {
+  return ["undelivered", crashes ? id : "healthy"];
 }

@@ -5,6 +5,10 @@ import { createPrng, type Prng } from "@kvorum/base";
 const BEYOND_A_LEASE_MS = [6_000, 7_000];
 const BEYOND_A_TAKEOVER_MS = 9_000;
 const BRIEF_MS = [0, 0, 20, 200];
+/** Longer than a client keeps an idle session. */
+const DOWNLOAD_MS = [700, 1_200, 2_700];
+/** Before and after a listener's first keep-alive. */
+const CRASH_AFTER_MS = [0, 50, 2_500];
 
 export interface WorkerPlan {
   readonly id: number;
@@ -21,6 +25,8 @@ export interface Job {
   readonly phases: readonly { readonly kind: "await" | "compute"; readonly durationMs: number }[];
   /** Its first runs throw. */
   readonly throws: number;
+  /** After its phases it ends its process, which is then restarted. */
+  readonly crashes?: true;
 }
 
 export interface Shutdown {
@@ -36,6 +42,8 @@ export interface Plan {
   readonly workers: readonly WorkerPlan[];
   readonly jobs: readonly Job[];
   readonly shutdowns: readonly Shutdown[];
+  /** One of `shutdowns` that certainly comes during a long job: the other workers listen only once its worker has started that. */
+  readonly duringJob: Shutdown | undefined;
 }
 
 export function drawPlan(seed: number): Plan {
@@ -59,15 +67,28 @@ export function drawPlan(seed: number): Plan {
       atStartOfJob: pick(random, [...longJobs, ...longJobs, random.integer(0, jobCount - 1)]),
     }));
   const longMs = shutdowns.length > 0 ? [...BEYOND_A_LEASE_MS, BEYOND_A_TAKEOVER_MS] : BEYOND_A_LEASE_MS;
-  const jobs = Array.from({ length: jobCount }, (_, id) => {
+  const jobs: Job[] = Array.from({ length: jobCount }, (_, id) => {
     const brief = () => ({ kind: pick(random, ["await", "compute"]), durationMs: pick(random, BRIEF_MS) });
     if (!longJobs.includes(id)) {
       return { id, phases: [brief()], throws: pick(random, [0, 0, 0, 1, 2]) };
     }
     const long = { kind: pick(random, ["await", "compute", "compute", "compute"]), durationMs: pick(random, longMs) };
-    return { id, phases: pick(random, [[long], [brief(), long], [long, brief()]]), throws: 0 };
+    const download = { kind: "await", durationMs: pick(random, DOWNLOAD_MS) } as const;
+    return {
+      id,
+      phases: pick(random, [[long], [brief(), long], [long, brief()], [download, long], [download, long]]),
+      throws: 0,
+    };
   });
-  return { store, workers, jobs, shutdowns };
+  const crashCount = shutdowns.length > 0 ? 0 : pick(random, [0, 0, 1, 1, 2]);
+  for (let id = jobCount; id < jobCount + crashCount; id++) {
+    const phases = [{ kind: "await", durationMs: pick(random, CRASH_AFTER_MS) }] as const;
+    jobs.splice(random.integer(0, jobs.length), 0, { id, phases, throws: 0, crashes: true });
+  }
+  const duringJob = shutdowns.find(
+    ({ worker, atStartOfJob }) => workers[worker]?.listens && longJobs.includes(atStartOfJob),
+  );
+  return { store, workers, jobs, shutdowns, duringJob };
 }
 
 function pick<const T>(random: Prng, items: readonly T[]): T {
