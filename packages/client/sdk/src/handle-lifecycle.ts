@@ -179,7 +179,7 @@ export class HandleLifecycle {
     });
     ended.abort();
     // The callers of the last calls see their results first, since the program may exit next.
-    await new Promise<void>((resolve) => SYSTEM_CLOCK.callSoon(resolve));
+    await new Promise<void>((resolve) => (SYSTEM_CLOCK.callAfterMicrotasks ?? SYSTEM_CLOCK.callSoon)(resolve));
     if (this.#failure !== undefined) {
       throw this.#failure;
     }
