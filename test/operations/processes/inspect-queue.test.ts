@@ -1,4 +1,6 @@
 // `kvorum queue` and the queue length metric, against real nodes.
+import { join } from "node:path";
+import { openKv as openEmbedded } from "@kvorum/embedded";
 import { openKv } from "@kvorum/sdk";
 import { expect, test, vi } from "vitest";
 import { Workplace } from "../../support/kvorum.ts";
@@ -69,4 +71,29 @@ test("queue: a message that is given up is counted once in the cluster, and its 
     "Exception in queue handler (attempt 1 of 2)",
     "Exception in queue handler (attempt 2 of 2, the last: the message is given up)",
   ]);
+});
+
+test("queue --embedded: shows a store's messages while a program has it open, and afterwards", async () => {
+  await using workplace = new Workplace();
+  const inspect = (...words: string[]) => workplace.json("queue", "--embedded", "data", ...words);
+  const kv = await openEmbedded(join(workplace.directory, "data"), { database: "shop" });
+  await kv
+    .atomic()
+    .set(["a"], 1)
+    .enqueue("now")
+    .enqueue("later", { delay: 3_600_000, backoffSchedule: [1] })
+    .commit();
+  const expected = {
+    length: 2,
+    ready: 1,
+    messages: [
+      { state: "ready", attemptsLeft: 6, message: "now" },
+      { state: "delayed", attemptsLeft: 2, message: "later" },
+    ],
+  };
+  expect(await inspect("--database", "shop")).toMatchObject(expected);
+  kv.close();
+  expect(await inspect("--database", "shop")).toMatchObject(expected);
+  expect(await inspect()).toMatchObject({ length: 0 });
+  expect(await workplace.run("queue", "--embedded", "missing")).toMatchObject({ exitCode: 2 });
 });

@@ -1,12 +1,13 @@
 // kvorum queue: the length of a database's queue and its first messages, without consuming them.
 
-import { counted } from "@kvorum/base";
+import { counted, parseDatacenterId } from "@kvorum/base";
 import { versionstampToHex } from "@kvorum/keyspace";
 import { type PendingMessage, QUEUE_INSPECT_MESSAGES_MAX } from "@kvorum/kv";
 import { inspectQueue, mustFindCluster } from "@kvorum/launchers";
 import type { QueueInspection } from "@kvorum/protocol";
 import { excerpt, type Json, readableValueToJson } from "@kvorum/sdk/typed-json";
 import { type Command, Option } from "commander";
+import { embeddedOption, findStore, type StoreOptions } from "../data/embedded-store.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { ClientOptions } from "../frame/client.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
@@ -14,9 +15,11 @@ import { CliCommand, integerBetween } from "../input/options.ts";
 import { QUEUE_LISTED_DEFAULT } from "../limits.ts";
 import { formatTable } from "../output/table.ts";
 
-interface QueueOptions extends ClientOptions, OutputOptions {
+interface QueueOptions extends ClientOptions, StoreOptions, OutputOptions {
   readonly limit: number;
 }
+
+type Inspection = Omit<QueueInspection, "epoch" | "appliedIndex">;
 
 export function createQueueCommand(context: CliContext): Command {
   return new CliCommand("queue")
@@ -26,17 +29,15 @@ export function createQueueCommand(context: CliContext): Command {
         .argParser(integerBetween(0, QUEUE_INSPECT_MESSAGES_MAX))
         .default(QUEUE_LISTED_DEFAULT),
     )
+    .addOption(embeddedOption())
     .sharedOptions("database", "timeout", "cluster", "json")
-    .examples("kvorum queue", "kvorum queue --database shop --limit 0 --json")
+    .examples("kvorum queue", "kvorum queue --database shop --limit 0 --json", "kvorum queue --embedded ./data")
     .action((options: QueueOptions) => runCommand(context, options, () => reportQueue(context, options)));
 }
 
-async function reportQueue(
-  context: CliContext,
-  { cluster, database = "", limit, timeout }: QueueOptions,
-): Promise<CommandReport> {
-  const record = mustFindCluster(context.directory, cluster);
-  const queue = await inspectQueue(record, { database, messagesMax: limit, timeoutMs: timeout });
+async function reportQueue(context: CliContext, options: QueueOptions): Promise<CommandReport> {
+  const { database = "" } = options;
+  const queue = await inspect(context, options);
   const { counts, datacenter, isLeader, readAtMs } = queue;
   const length = counts.ready + counts.delayed + counts.inFlight;
   const messages = queue.messages.map(({ versionstamp, payload, ...status }) => ({
@@ -50,9 +51,21 @@ async function reportQueue(
   };
 }
 
+async function inspect(context: CliContext, options: QueueOptions): Promise<Inspection> {
+  const { cluster, database = "", limit: messagesMax, timeout: timeoutMs } = options;
+  const directory = await findStore(context, options, { mayCreate: false });
+  if (directory === undefined) {
+    return await inspectQueue(mustFindCluster(context.directory, cluster), { database, messagesMax, timeoutMs });
+  }
+  const { inspectFolderQueue } = await import("../data/embedded-exports.ts");
+  const readAtMs = Date.now();
+  const contents = await inspectFolderQueue(directory, { database, messagesMax, nowMs: readAtMs });
+  return { ...contents, datacenter: parseDatacenterId("local"), isLeader: true, readAtMs };
+}
+
 function formatQueue(
   { paint }: CliContext,
-  { counts, messages, datacenter, isLeader }: QueueInspection,
+  { counts, messages, datacenter, isLeader }: Inspection,
   length: number,
 ): string {
   const summary = `${counted(length, "message")}: ${counts.ready} ready, ${counts.delayed} delayed, ${counts.inFlight} in flight`;

@@ -14,6 +14,7 @@ export {
   type RouteOpenKvOptions,
   routeOpenKv,
 } from "@kvorum/sim-cluster/routing";
+export { inspectFolderQueue } from "./inspect-folder-queue.ts";
 export { openFolderReplica, openFolderStore, openMemoryStore, readFolderState } from "./local-store.ts";
 export { openDenoPath } from "./open-deno-path.ts";
 export { openKv } from "./open-kv.ts";

@@ -80,9 +80,12 @@ export class Kv {
   /**
    * Creates a session on the same database. Its reads observe its earlier writes and reads, and are served by the
    * nearest replica that has caught up. Closing the session leaves this Kv open.
+   * @param options or only the bookmark
    * @throws TypeError — invalid bookmark or consistency level
    */
-  session({ bookmark, consistency = "session" }: KvSessionOptions = {}): Kv {
+  session(options: KvSessionOptions | string = {}): Kv {
+    const { bookmark, consistency = "session" }: KvSessionOptions =
+      typeof options === "string" ? { bookmark: options } : options;
     return new Kv(this.#session.derive({ bookmark, consistency }));
   }
 

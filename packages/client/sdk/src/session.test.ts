@@ -24,6 +24,12 @@ test("session: its reads carry what it has written and read, and nothing that ot
   expect(session.bookmark).toBe("0:4");
 });
 
+test("session: a bookmark may be passed without an object around it", () => {
+  const { kv } = openMemoryKv();
+  expect(kv.session("0:7").bookmark).toBe("0:7");
+  expect(() => kv.session("eventual")).toThrow(TypeError);
+});
+
 test("session: reads of any level move the bookmark, so that later ones are monotonic", async () => {
   const { kv } = openMemoryKv();
   const session = kv.session();
