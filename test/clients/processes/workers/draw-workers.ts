@@ -88,7 +88,10 @@ export function drawPlan(seed: number): Plan {
   const duringJob = shutdowns.find(
     ({ worker, atStartOfJob }) => workers[worker]?.listens && longJobs.includes(atStartOfJob),
   );
-  return { store, workers, jobs, shutdowns, duringJob };
+  // Whichever listener gets a job is then full.
+  const isSerial = random.float() < 0.3;
+  const limited = workers.map((worker) => (isSerial ? { ...worker, concurrency: 1 } : worker));
+  return { store, workers: limited, jobs, shutdowns, duringJob };
 }
 
 function pick<const T>(random: Prng, items: readonly T[]): T {

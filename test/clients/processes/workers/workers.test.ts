@@ -11,7 +11,8 @@ import { ROOT } from "../../../support/run-tool.ts";
 import { drawPlan, type Job, type Plan } from "./draw-workers.ts";
 import { type LogEntry, type RunOptions, WorkerRun } from "./run-workers.ts";
 
-const USUAL_SEEDS = [4, 5, 6, 7];
+const USUAL_SEEDS = [5, 6, 7, 16];
+const SEEDS = "KVORUM_WORKER_SEEDS" in process.env ? seedsOf("KVORUM_WORKER_SEEDS", "") : USUAL_SEEDS;
 const BUILT = join(process.env.KVORUM_CHECKOUT ?? ROOT, "packages", "kvorum", "dist");
 const MODULE = pathToFileURL(join(BUILT, "index.js")).href;
 /** It installs Deno's binary at its first run. */
@@ -91,11 +92,11 @@ test("queue workers: the usual seeds kill and close a worker during a job, end a
   const awaitsThenComputes = ({ phases: [first, second] }: Job) =>
     first?.kind === "await" && first.durationMs > 500 && second?.kind === "compute";
   const isFull = ({ store, workers, jobs }: Plan) =>
-    store === "cluster" && workers[0]?.concurrency === 1 && jobs.some(awaitsThenComputes);
+    store === "cluster" && workers.every(({ concurrency }) => concurrency === 1) && jobs.some(awaitsThenComputes);
   expect(plans.some(isFull)).toBe(true);
 });
 
-test.concurrent.for(seedsOf("KVORUM_WORKER_SEEDS", `${USUAL_SEEDS[0]}..${USUAL_SEEDS.at(-1)}`))(
+test.concurrent.for(SEEDS)(
   "queue workers: with seed %i a job that succeeds in a living worker runs once, within its concurrency",
   { timeout: 300_000 },
   async (seed, { signal }) => {
