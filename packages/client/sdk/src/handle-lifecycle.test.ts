@@ -176,6 +176,16 @@ test.each([
   await vi.waitFor(() => expect(seen).toBe(result));
 });
 
+test("closeGracefully: a stuck handler that calls it without await does not move the deadline", async () => {
+  const { kv, other } = openSlowKv();
+  await other.enqueue("stuck");
+  void kv.listenQueue(() => new Promise(() => void kv.closeGracefully()));
+  await vi.advanceTimersByTimeAsync(500);
+  const closed = kv.closeGracefully().catch(({ code }) => code);
+  await vi.advanceTimersByTimeAsync(5_000);
+  expect(await closed).toBe("deadline_exceeded");
+});
+
 test("closeGracefully: a handler that never ends after it has awaited the close is abandoned, and delivered again", async () => {
   const { kv, other } = openSlowKv();
   await other.enqueue("stuck");

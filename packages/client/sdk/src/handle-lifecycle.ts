@@ -24,7 +24,7 @@ export interface CloseDeadline {
 
 /** One call of a queue handler. */
 export interface HandlerRun {
-  /** A close that waits for it was called in its asynchronous context. */
+  /** A close that waits for it was called in its asynchronous context, and something awaits the result. */
   mayAwaitClose: boolean;
 }
 
@@ -128,13 +128,13 @@ export class HandleLifecycle {
     if (caller === undefined || this.#runs?.has(caller) !== true) {
       return this.#gracefulClose;
     }
-    caller.mayAwaitClose = true;
     const closed = this.#gracefulClose;
     // A handler that has returned by then did not await it, and the code that does may exit the process next.
     const resumed = this.#provideResumption().promise.then(() => (this.#runs?.has(caller) ? undefined : closed));
     const result = Promise.race([closed, resumed]);
-    result.catch(() => undefined);
-    return result;
+    return AwaitedPromise.of(result, () => {
+      caller.mayAwaitClose = true;
+    });
   }
 
   /** Abandons running handlers, but not the calls in flight. */
@@ -248,5 +248,28 @@ export class HandleLifecycle {
 
   #describeWork(): string {
     return `${counted(this.#handlers, "queue message")} not yet acknowledged and ${counted(this.#calls, "call")} in flight`;
+  }
+}
+
+/** Reports that it is awaited. `await` calls `then` on an instance of a subclass, but not on a plain promise. */
+class AwaitedPromise extends Promise<undefined> {
+  static override readonly [Symbol.species] = Promise;
+  #onAwaited = (): void => undefined;
+
+  /** Its rejection is never reported as unhandled. */
+  static of(result: Promise<void>, onAwaited: () => void): Promise<void> {
+    const promise = new AwaitedPromise((resolve) => resolve(result as Promise<undefined>));
+    promise.catch(() => undefined);
+    promise.#onAwaited = onAwaited;
+    return promise;
+  }
+
+  // biome-ignore lint/suspicious/noThenProperty: it is a promise
+  override then<T = void, U = never>(
+    onFulfilled?: ((value: undefined) => T | PromiseLike<T>) | null,
+    onRejected?: ((reason: unknown) => U | PromiseLike<U>) | null,
+  ): Promise<T | U> {
+    this.#onAwaited();
+    return super.then(onFulfilled, onRejected);
   }
 }
