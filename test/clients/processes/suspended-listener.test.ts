@@ -28,7 +28,12 @@ writeFileSync(
   });
   await kv.set(["ready"], true);
   await kv.get(["ready"]);
-  writeSync(1, "ready\\n");`,
+  writeSync(1, "ready\\n");
+  // Each step outlasts a lease, so every message arrives during one.
+  while (process.argv[3] === "busy") {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ${1.2 * QUEUE_LEASE_MS});
+    await new Promise((resolve) => setImmediate(resolve));
+  }`,
 );
 const RUNTIMES = { Node: [process.execPath], Deno: [DENO, "run", "-A", "--no-config"] } as const;
 const CASES = (["Node", "Deno"] as const).flatMap((runtime) =>
@@ -50,7 +55,7 @@ async function start(
   const open = async () => resources.use(await openKv(target, { timeoutMs: 60_000 }));
   const first = await open();
   const [program, ...flags] = RUNTIMES[runtime];
-  const child = spawn(program, [...flags, PROGRAM, target], { stdio: ["ignore", "pipe", "inherit"] });
+  const child = spawn(program, [...flags, PROGRAM, target, name], { stdio: ["ignore", "pipe", "inherit"] });
   const exited = once(child, "exit");
   resources.defer(async () => void (child.kill("SIGKILL") && (await exited)));
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
@@ -103,5 +108,16 @@ test.concurrent.for(CASES)(
     void kv.listenQueue((message) => void handled.push(message));
     expect(await nextLine()).toBe("computed");
     expect(handled).toEqual([]);
+  },
+);
+
+test.concurrent.for(CASES.slice(0, 2))(
+  "the only listener of $store gets its message although it is always busy",
+  async (it, { skip, onTestFinished }) => {
+    skip(process.platform !== "linux", "needs /proc");
+    const { child, nextLine, send } = await start(it, "busy", onTestFinished);
+    await send("mail");
+    child.kill("SIGCONT");
+    expect(await nextLine()).toBe("mail");
   },
 );

@@ -34,3 +34,4 @@ export { VIRTUAL_WALL_START_AT_MS } from "./virtual-time/limits.ts";
 export { VirtualTimeline } from "./virtual-time/timeline.ts";
 export { VirtualClock } from "./virtual-time/virtual-clock.ts";
 export { createWallClock } from "./wall-clock.ts";
+export { WithdrawalRule } from "./withdrawal-rule.ts";

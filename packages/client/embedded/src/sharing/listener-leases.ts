@@ -75,13 +75,18 @@ export class ListenerLeases {
   }
 
   /** Takes note of a delivery that is about to be sent. @returns the name of its offer, unless the disk is full */
-  offer(address: SocketAddress, operation: QueueOperation, deliveries: readonly DeliveryId[]): string | undefined {
+  offer(
+    address: SocketAddress,
+    operation: QueueOperation,
+    deliveries: readonly DeliveryId[],
+    onWithdrawn: () => void,
+  ): string | undefined {
     this.observe(address, operation, deliveries);
     const messages = deliveries.map(recordedIdOf);
     const record: OfferRecord = { formatVersion: FORMAT_VERSION, listener: address.name, messages };
     const name = this.#isClosed ? undefined : createOffer(this.#storeDirectory, JSON.stringify(record));
     if (name !== undefined) {
-      this.#adoptOffer(name, record);
+      this.#adoptOffer(name, record, onWithdrawn);
     }
     return name;
   }
@@ -122,7 +127,7 @@ export class ListenerLeases {
     return true;
   }
 
-  #adoptOffer(name: string, record: OfferRecord): boolean {
+  #adoptOffer(name: string, record: OfferRecord, onWithdrawn?: () => void): boolean {
     const listener = this.#listeners.get(record.listener);
     if (record.formatVersion !== FORMAT_VERSION || listener === undefined) {
       return false;
@@ -132,9 +137,12 @@ export class ListenerLeases {
     const withdraw = (): boolean => {
       if (isWithdrawn === undefined) {
         isWithdrawn = removeOffer(this.#storeDirectory, name) === "removed";
-        // The next holder would take the missing file for the listener's doing.
-        const released = isWithdrawn ? deliveries.map((id) => ({ ...id, ok: false })) : [];
-        this.observe(listener.address, { step: { kind: "finish", deliveries: released } }, []);
+        if (isWithdrawn) {
+          // Out of the record, since the next holder would take the missing file for the listener's doing.
+          const released = deliveries.map((id) => ({ ...id, ok: false }));
+          this.observe(listener.address, { step: { kind: "finish", deliveries: released } }, []);
+          onWithdrawn?.();
+        }
       }
       return isWithdrawn;
     };

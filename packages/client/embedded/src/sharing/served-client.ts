@@ -11,6 +11,8 @@ import {
   sessionFrameCodec,
   withoutAttempts,
 } from "@kvorum/protocol/session";
+import { realTime } from "@kvorum/runtime";
+import { WithdrawalRule } from "@kvorum/transport";
 import { PAUSE_UNREAD_MS_MAX, STALLED_CHECKS_MAX } from "../limits.ts";
 import { type HolderAddress, isSecret, isSocketAddress, type SocketAddress } from "./holder-address.ts";
 import type { ListenerLeases } from "./listener-leases.ts";
@@ -50,6 +52,7 @@ export class ServedClient {
   /** Undefined for a client of 0.9.0, and before its first use of the queue. */
   #listener: SocketAddress | undefined;
   #takesOffers = false;
+  readonly #withdrawals = new WithdrawalRule();
   /** Admitted requests, except long polls. */
   #runningCount = 0;
   #chunks: AsyncGenerator<StateChunk> | undefined;
@@ -151,13 +154,18 @@ export class ServedClient {
     }
     const count = isLongPoll(operation) ? 0 : 1;
     this.#runningCount += count;
+    const submittedAtMs = operation.kind === "queue" ? realTime.nowMs() : 0;
     store.submitForClient(operation, isConnected, (outcome) => {
       this.#runningCount -= count;
-      this.#answer({ requestId, outcome: this.#takesOffers ? outcome : withoutAttempts(outcome) }, operation);
+      this.#answer(
+        { requestId, outcome: this.#takesOffers ? outcome : withoutAttempts(outcome) },
+        operation,
+        submittedAtMs,
+      );
     });
   }
 
-  #answer(item: OutcomeItem, operation: Operation): void {
+  #answer(item: OutcomeItem, operation: Operation, submittedAtMs: number): void {
     const { requestId, outcome } = item;
     const isWanted = this.#open.delete(requestId);
     const listener = this.#listener;
@@ -165,13 +173,19 @@ export class ServedClient {
       const observe = (): void => this.#options.leases.observe(listener, operation, outcome.deliveries);
       if (operation.step.kind !== "take") {
         observe();
-      } else if (isWanted && this.#takesOffers && outcome.deliveries.length > 0) {
-        const name = this.#options.leases.offer(listener, operation, outcome.deliveries);
+      } else if (
+        isWanted &&
+        this.#takesOffers &&
+        this.#withdrawals.mayWithdraw(outcome.deliveries, realTime.nowMs() - submittedAtMs)
+      ) {
+        const name = this.#options.leases.offer(listener, operation, outcome.deliveries, () =>
+          this.#withdrawals.noteWithdrawal(),
+        );
         if (name !== undefined) {
           this.#socket.send(MESSAGE.offer, JSON.stringify({ requestId, name } satisfies OfferAnnouncement));
         }
       } else if (isWanted) {
-        // A listener of 0.10.0 does not report what it has taken, so a delivery counts from when the kernel has it.
+        // Without an offer, as for a listener of 0.10.0, a delivery counts from when the kernel has it.
         this.#flush();
         this.#send([item], observe);
         return;

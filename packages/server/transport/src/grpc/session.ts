@@ -5,7 +5,7 @@
 // the node stops reading the stream and rejects reads that were already sent.
 import type { ServerDuplexStream } from "@grpc/grpc-js";
 import { KvorumError } from "@kvorum/base";
-import type { DeliveryId, Outcome } from "@kvorum/kv";
+import { type DeliveryId, isLongPoll, type Outcome } from "@kvorum/kv";
 import {
   decodeOperations,
   errorToStatus,
@@ -27,6 +27,7 @@ import {
 } from "../limits.ts";
 import { monotonicNowMs } from "../monotonic-clock.ts";
 import type { OnRejected } from "../operation-intake.ts";
+import { WithdrawalRule } from "../withdrawal-rule.ts";
 import type { Caller } from "./caller.ts";
 import { UNREAD_LIMIT_EXCEEDED } from "./unread-responses.ts";
 
@@ -44,6 +45,7 @@ export class Session {
   readonly #gateway: HeldMessages;
   /** By request id, the takes whose receipt has not arrived. Undefined if the client sends none. */
   readonly #offers: Map<number, Offer> | undefined;
+  readonly #withdrawals = new WithdrawalRule();
   readonly #onRejected: OnRejected | undefined;
   #outcomes: OutcomeItem[] = [];
   /** Arrival time of the batch's latest request: a frame is sent once all of its service times have elapsed. */
@@ -132,7 +134,8 @@ export class Session {
     this.#operationsInFlight += 1;
     this.#gateway.submit(operation, this.#caller.context, (outcome: Outcome) => {
       this.#operationsInFlight -= 1;
-      if (outcome.kind === "queue" && outcome.deliveries.length > 0) {
+      const isTake = outcome.kind === "queue" && isLongPoll(operation);
+      if (isTake && this.#withdrawals.mayWithdraw(outcome.deliveries, monotonicNowMs() - arrivedAtMs)) {
         this.#offer(requestId, outcome.deliveries);
       }
       const isOverUnreadLimit = operation.kind === "read" && this.#outgoingBytes > UNREAD_BYTES_MAX;
@@ -147,7 +150,10 @@ export class Session {
       const offer: Offer = { status: "open" };
       this.#offers.set(requestId, offer);
       this.#gateway.offer(deliveries, () => {
-        offer.status = offer.status === "open" ? "withdrawn" : offer.status;
+        if (offer.status === "open") {
+          offer.status = "withdrawn";
+          this.#withdrawals.noteWithdrawal();
+        }
         return offer.status === "withdrawn";
       });
     }
