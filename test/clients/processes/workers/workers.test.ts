@@ -11,7 +11,7 @@ import { ROOT } from "../../../support/run-tool.ts";
 import { drawPlan, type Job, type Plan } from "./draw-workers.ts";
 import { type LogEntry, type RunOptions, WorkerRun } from "./run-workers.ts";
 
-const USUAL_SEEDS = [5, 6, 7, 16];
+const USUAL_SEEDS = [6, 7, 16, 61];
 const SEEDS = "KVORUM_WORKER_SEEDS" in process.env ? seedsOf("KVORUM_WORKER_SEEDS", "") : USUAL_SEEDS;
 const BUILT = join(process.env.KVORUM_CHECKOUT ?? ROOT, "packages", "kvorum", "dist");
 const MODULE = pathToFileURL(join(BUILT, "index.js")).href;
