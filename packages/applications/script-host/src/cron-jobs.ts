@@ -23,7 +23,7 @@ export interface CronRun extends CronClock {
   readonly primaryRegion: () => string;
   /** Runs one attempt, and rejects if it fails. The retries have the same id. */
   readonly attempt: (
-    job: { name: string; region: string | undefined; id: object },
+    job: { name: string; region: string | undefined; id: object; backoffMs: readonly number[] },
     work: () => unknown,
   ) => Promise<void>;
 }
@@ -82,6 +82,11 @@ function runInPrimaryCopy(entry: Entry, run: CronRun): Promise<void> {
     const active = registrations.filter(({ signal }) => !signal?.aborted && !run.ended.aborted);
     const chosen = active.find(({ region }) => region === run.primaryRegion()) ?? active[0];
     entry.hasStarted ||= chosen !== undefined;
-    return chosen?.inContext(() => run.attempt({ name: chosen.name, region: chosen.region, id }, chosen.handler));
+    return chosen?.inContext(() =>
+      run.attempt(
+        { name: chosen.name, region: chosen.region, id, backoffMs: registrations[0].backoffMs },
+        chosen.handler,
+      ),
+    );
   });
 }

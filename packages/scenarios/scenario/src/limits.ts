@@ -96,6 +96,8 @@ export const SCRIPT_HOOK_MS_MAX = 300_000;
 export const QUEUE_IDLE_MS = 2_000;
 /** How long a run waits for the retry of a failed job after the load. It covers the first three of the default backoff schedule. */
 export const JOB_RETRY_MS = 6_000;
+/** The longest backoff that a run waits for if a deliberate delay may have caused the failure, in ms: the last of the default schedule. */
+export const JOB_DELAYED_RETRY_MS_MAX = 60_000;
 /** Kinds of exception that a report lists per function and region. More would not be read. */
 export const EXCEPTION_KINDS_MAX = 10;
 

@@ -3,7 +3,7 @@
 
 import { type ClientId, mustExist, type Region } from "@kvorum/base";
 import type { ClusterClock } from "@kvorum/cluster";
-import { versionstampToHex } from "@kvorum/keyspace";
+import { QUEUE_BACKOFF_MS_DEFAULT, versionstampToHex } from "@kvorum/keyspace";
 import type { DeliveryId, Operation, Outcome } from "@kvorum/kv";
 import { type Call, type CallSink, type ScriptHost, scriptContext, type Task } from "@kvorum/script-host";
 import type { KvCall, KvObserver } from "@kvorum/sdk";
@@ -36,6 +36,8 @@ type Recorded = Extract<Operation, { readonly kind: "read" | "commit" }>;
 
 export class CallRecorder implements CallSink {
   readonly #options: CallRecorderOptions;
+  /** The backoff schedules of the messages that differ from the default, by the job's id. A delivery does not include its schedule. */
+  readonly #backoffs = new Map<string, readonly number[]>();
 
   constructor(options: CallRecorderOptions) {
     this.#options = options;
@@ -84,17 +86,19 @@ export class CallRecorder implements CallSink {
       // A handler does not work for the task that started its listener.
       message: (call, handle) => {
         const { versionstamp, position } = mustExist(taken.get(call)?.shift(), "the delivery of a message");
-        const id = `${client.privateDatabase ?? ""} ${versionstampToHex(versionstamp)} ${position}`;
-        return jobs.run({ name: QUEUE_HANDLER, region: client.region, id, owner: client.owner }, handle);
+        const id = messageIdOf(client, versionstampToHex(versionstamp), position);
+        const backoffMs = (): readonly number[] => this.#backoffs.get(id) ?? QUEUE_BACKOFF_MS_DEFAULT;
+        return jobs.run({ name: QUEUE_HANDLER, region: client.region, id, backoffMs, owner: client.owner }, handle);
       },
     };
   }
 
   async #record(
-    { region, clientId }: ScriptClient,
+    client: ScriptClient,
     { operation, call }: { readonly operation: Recorded; readonly call: KvCall },
     send: () => Promise<Outcome>,
   ): Promise<Outcome> {
+    const { region, clientId } = client;
     const { clock, writes, host } = this.#options;
     const task = scriptContext.getStore()?.task;
     const sink: CallSink = task?.calls ?? this;
@@ -108,6 +112,14 @@ export class CallRecorder implements CallSink {
       const { datacentersDurable } = outcome;
       versionstamp = versionstampToHex(outcome.versionstamp);
       writes.add({ versionstamp, datacentersDurable, clientId: clientId(), region, sentAtMs, ackedAtMs: endedAtMs });
+      for (const [position, { backoffMs }] of (operation.kind === "commit"
+        ? (operation.write.enqueues ?? [])
+        : []
+      ).entries()) {
+        if (backoffMs !== QUEUE_BACKOFF_MS_DEFAULT) {
+          this.#backoffs.set(messageIdOf(client, versionstamp, position), backoffMs);
+        }
+      }
     }
     if (isCounted(operation, outcome)) {
       const levelKind = operation.kind === "commit" ? "write" : (`${operation.consistency.level}Read` as const);
@@ -127,6 +139,10 @@ export class CallRecorder implements CallSink {
     }
     return outcome;
   }
+}
+
+function messageIdOf({ privateDatabase = "" }: ScriptClient, versionstamp: string, position: number): string {
+  return `${privateDatabase} ${versionstamp} ${position}`;
 }
 
 /**

@@ -12,7 +12,7 @@ import {
   type Task,
   TaskRequests,
 } from "@kvorum/script-host";
-import { FUNCTION_GRACE_MS, IN_FLIGHT_MAX } from "../limits.ts";
+import { IN_FLIGHT_MAX } from "../limits.ts";
 import { type FunctionOperation, FunctionRecord } from "../recording/function-record.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { ClientRequest, FunctionClient, FunctionPort } from "../workload/workload-driver.ts";
@@ -31,13 +31,6 @@ export interface FunctionRunnerOptions {
   /** For what an operation throws outside its own promise. */
   readonly onUncaught: (exception: DescribedException) => void;
 }
-
-const OVERDUE: DescribedException = {
-  kind: "overdue",
-  text: `it had not returned ${formatDuration(FUNCTION_GRACE_MS)} after the last phase`,
-  place: null,
-  isAssertion: false,
-};
 
 const REFUSED: DescribedException = {
   kind: "refused",
@@ -78,13 +71,17 @@ export class FunctionRunner implements FunctionPort {
   }
 
   /**
-   * Fails the operations that are still running at that time. A function that retries forever would otherwise keep the load from
+   * Fails the operations that are still running `graceMs` after the last phase. A function that retries forever would otherwise keep the load from
    * ending, and with it the fault that it waits for. If the signal is aborted first, they end without a result.
    */
-  async endAllAt(atMs: number, signal: AbortSignal): Promise<void> {
-    await this.#options.clock.sleepUntil(atMs, signal);
+  async endOverdue(
+    { endAtMs, graceMs }: Readonly<Record<"endAtMs" | "graceMs", number>>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    await this.#options.clock.sleepUntil(endAtMs + graceMs, signal);
+    const text = `it had not returned ${formatDuration(graceMs)} after the last phase`;
     for (const end of this.#running) {
-      end(signal.aborted ? null : OVERDUE);
+      end(signal.aborted ? null : { kind: "overdue", text, place: null, isAssertion: false });
     }
   }
 
@@ -114,11 +111,12 @@ export class FunctionRunner implements FunctionPort {
     const operation = record.begin(intendedAtMs);
     const { promise, resolve } = Promise.withResolvers<void>();
     const end = (exception: DescribedException | null): void => {
-      if (exception === OVERDUE) {
+      const isOverdue = exception?.kind === "overdue";
+      if (isOverdue) {
         host.waits?.checkOvertaken(task);
       }
       this.#running.delete(end);
-      if (exception !== null && !(exception === OVERDUE && operation.outcome === "failed")) {
+      if (exception !== null && !(isOverdue && operation.outcome === "failed")) {
         this.#fail(record, operation, exception);
       }
       resolve();

@@ -12,6 +12,6 @@ test.for([
 ] as const)("HookRun: a teardown that %s is %s", async ([, expected, ended, work]) => {
   const hook = new HookRun("teardown", { ended, calls: { ended: () => {} } });
   const clock = { nowMs: () => 0, sleepUntil: () => setImmediate() };
-  await hook.run(work, { clock, host: { run: (_: unknown, task: () => unknown) => task() } } as never);
+  await hook.run(work, { clock, timeoutMs: 1, host: { run: (_: unknown, task: () => unknown) => task() } } as never);
   expect(outcomeOf(hook.check)).toBe(expected);
 });

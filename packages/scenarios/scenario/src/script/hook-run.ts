@@ -12,12 +12,12 @@ import {
   type Task,
   TaskRequests,
 } from "@kvorum/script-host";
-import { SCRIPT_HOOK_MS_MAX } from "../limits.ts";
 
 interface HookParts {
   readonly clock: ClusterClock;
   readonly host: ScriptHost;
   readonly copy: Copy | undefined;
+  readonly timeoutMs: number;
 }
 
 export class HookRun {
@@ -46,12 +46,12 @@ export class HookRun {
   }
 
   /** Resolves when `work` has returned, failed or timed out, or the run is stopped. */
-  async run(work: () => unknown, { clock, host, copy }: HookParts): Promise<void> {
+  async run(work: () => unknown, { clock, host, copy, timeoutMs }: HookParts): Promise<void> {
     const { signal } = this.#finished;
     if (signal.aborted) {
       return;
     }
-    const deadline = clock.sleepUntil(clock.nowMs() + SCRIPT_HOOK_MS_MAX, signal);
+    const deadline = clock.sleepUntil(clock.nowMs() + timeoutMs, signal);
     const onReturn = (failure: DescribedException | null): void => {
       this.#hasReturned = true;
       this.#failure ??= failure && exceptionText(failure);
@@ -61,7 +61,7 @@ export class HookRun {
     host.run(this.task, async () => await this.task.requests.finish(await work()), copy).then(onReturn, this.task.fail);
     await deadline;
     if (!signal.aborted) {
-      this.#failure = `it had not returned after ${formatDuration(SCRIPT_HOOK_MS_MAX)}`;
+      this.#failure = `it had not returned after ${formatDuration(timeoutMs)}`;
     }
   }
 

@@ -9,7 +9,8 @@ import {
   type ScriptHost,
   type Task,
 } from "@kvorum/script-host";
-import { FUNCTION_GRACE_MS, JOB_RETRY_MS } from "../limits.ts";
+import { allowForDelay, longestDelayMsOf, type Topology } from "@kvorum/wan";
+import { FUNCTION_GRACE_MS, JOB_DELAYED_RETRY_MS_MAX, JOB_RETRY_MS, QUEUE_IDLE_MS } from "../limits.ts";
 import { type FunctionOperation, FunctionRecord } from "../recording/function-record.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 
@@ -17,6 +18,7 @@ export interface JobRunnerOptions {
   readonly clock: ClusterClock;
   readonly recorder: RunRecorder;
   readonly host: ScriptHost;
+  readonly topology: Topology;
   readonly primaryRegion: () => Region;
 }
 
@@ -26,6 +28,8 @@ export interface Job {
   readonly region: Region;
   /** Equal for all attempts. */
   readonly id: unknown;
+  /** The pause after each failed attempt. It is asked for late, since a message may arrive before its commit is acknowledged. */
+  readonly backoffMs: () => readonly number[];
   /** Gets the calls, a failed assertion, and what the job throws outside its own promise. */
   readonly owner: Task;
 }
@@ -35,21 +39,23 @@ interface Attempt {
   readonly operation: FunctionOperation;
 }
 
-const OVERDUE: DescribedException = {
-  kind: "overdue",
-  text: `it had not returned after ${formatDuration(FUNCTION_GRACE_MS)}`,
-  place: null,
-  isAssertion: false,
-};
+/** The last attempt of a job that has not succeeded. */
+interface Failure extends Attempt, Pick<Job, "backoffMs"> {
+  readonly exception: DescribedException;
+  readonly attempts: number;
+  readonly firstAttemptAtMs: number;
+  readonly failedAtMs: number;
+}
 
 export class JobRunner {
   readonly #options: JobRunnerOptions;
   readonly #records = new Map<string, FunctionRecord>();
   readonly #running = new Set<Attempt>();
   /** By id. A retry replaces the attempt. */
-  readonly #failed = new Map<unknown, Attempt & { readonly exception: DescribedException }>();
+  readonly #failed = new Map<unknown, Failure>();
   #lastFailureAtMs = -Infinity;
   #isFinished = false;
+  #missedRetries = 0;
 
   constructor(options: JobRunnerOptions) {
     this.#options = options;
@@ -69,8 +75,19 @@ export class JobRunner {
     return this.#failed.size > 0 && this.#options.clock.nowMs() < this.#lastFailureAtMs + JOB_RETRY_MS;
   }
 
+  /** Whether a job may have failed because of a deliberate delay, and has a retry that is worth the wait. */
+  get awaitsDelayedRetry(): boolean {
+    return this.#delayedRetryPausesMs().some((pauseMs) => pauseMs <= JOB_DELAYED_RETRY_MS_MAX);
+  }
+
+  /** The jobs that may have failed because of a deliberate delay, and whose retry was still due at the end. Complete after `finish`. */
+  get missedRetries(): number {
+    return this.#missedRetries;
+  }
+
   /** @throws whatever `work` throws, which asks for a retry */
-  async run({ name, region, id, owner }: Job, work: () => unknown): Promise<void> {
+  async run(job: Job, work: () => unknown): Promise<void> {
+    const { name, region, owner } = job;
     const { clock, host, primaryRegion } = this.#options;
     const record = this.#records.get(`${name} ${region}`) ?? new FunctionRecord(name, region);
     this.#records.set(`${name} ${region}`, record);
@@ -86,10 +103,10 @@ export class JobRunner {
     host.waits?.markRunning(task);
     try {
       await host.run(task, work);
-      this.#end(id, attempt, null);
+      this.#end(job, attempt, null);
     } catch (thrown) {
       const exception = describeException(thrown);
-      this.#end(id, attempt, exception);
+      this.#end(job, attempt, exception);
       if (exception.isAssertion) {
         owner.fail(thrown);
       }
@@ -99,11 +116,19 @@ export class JobRunner {
 
   /** Call it when the run sends no further calls. An attempt that the end cuts off has no result. */
   finish(): void {
-    const { clock, recorder } = this.#options;
-    const overdue = [...this.#running].filter((it) => it.operation.intendedAtMs <= clock.nowMs() - FUNCTION_GRACE_MS);
+    const { clock, recorder, topology } = this.#options;
+    const graceMs = allowForDelay(FUNCTION_GRACE_MS, topology.regions);
+    const text = `it had not returned after ${formatDuration(graceMs)}`;
+    const overdue = [...this.#running].filter((it) => it.operation.intendedAtMs <= clock.nowMs() - graceMs);
     for (const attempt of overdue) {
-      this.#end(attempt, attempt, OVERDUE);
+      this.#end({ id: attempt, backoffMs: () => [] }, attempt, {
+        kind: "overdue",
+        text,
+        place: null,
+        isAssertion: false,
+      });
     }
+    this.#missedRetries = this.#delayedRetryPausesMs().length;
     this.#isFinished = true;
     for (const { record, operation, exception } of this.#failed.values()) {
       record.addException(
@@ -113,7 +138,21 @@ export class JobRunner {
     }
   }
 
-  #end(id: unknown, attempt: Attempt, exception: DescribedException | null): void {
+  /** The backoffs that are running, of the jobs whose last attempt began while a delayed replica could still lack their data. */
+  #delayedRetryPausesMs(): readonly number[] {
+    const { clock, topology } = this.#options;
+    if (longestDelayMsOf(topology) === 0) {
+      return [];
+    }
+    const staleForMs = allowForDelay(QUEUE_IDLE_MS, topology.regions);
+    return [...this.#failed.values()].flatMap(({ operation, backoffMs, attempts, firstAttemptAtMs, failedAtMs }) => {
+      const pauseMs = backoffMs()[attempts - 1];
+      const isDue = pauseMs !== undefined && clock.nowMs() < failedAtMs + pauseMs + QUEUE_IDLE_MS;
+      return isDue && operation.intendedAtMs < firstAttemptAtMs + staleForMs ? pauseMs : [];
+    });
+  }
+
+  #end({ id, backoffMs }: Pick<Job, "id" | "backoffMs">, attempt: Attempt, exception: DescribedException | null): void {
     if (this.#isFinished) {
       return;
     }
@@ -124,7 +163,14 @@ export class JobRunner {
     this.#failed.delete(id);
     attempt.operation.end(nowMs, exception === null ? "succeeded" : "failed");
     if (exception !== null) {
-      this.#failed.set(id, { ...attempt, exception });
+      this.#failed.set(id, {
+        ...attempt,
+        exception,
+        backoffMs,
+        attempts: (previous?.attempts ?? 0) + 1,
+        firstAttemptAtMs: previous?.firstAttemptAtMs ?? attempt.operation.intendedAtMs,
+        failedAtMs: nowMs,
+      });
       this.#lastFailureAtMs = nowMs;
     }
   }

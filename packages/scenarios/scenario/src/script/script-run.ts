@@ -1,6 +1,15 @@
 // The script of one run: its setup, play, function workloads and teardown, and their clients.
 
-import { assert, type ClientId, formatDuration, KvorumError, mustExist, parseRegion, type Region } from "@kvorum/base";
+import {
+  assert,
+  type ClientId,
+  counted,
+  formatDuration,
+  KvorumError,
+  mustExist,
+  parseRegion,
+  type Region,
+} from "@kvorum/base";
 import type { Cluster, ClusterKv } from "@kvorum/cluster";
 import { HANDLE_ROUTER, type Route } from "@kvorum/host";
 import type { Check, MissedCronJob } from "@kvorum/report";
@@ -15,7 +24,8 @@ import {
   type Task,
 } from "@kvorum/script-host";
 import { Kv, type KvObserver } from "@kvorum/sdk";
-import { FUNCTION_GRACE_MS, QUEUE_IDLE_MS } from "../limits.ts";
+import { allowForDelay } from "@kvorum/wan";
+import { FUNCTION_GRACE_MS, JOB_DELAYED_RETRY_MS_MAX, QUEUE_IDLE_MS, SCRIPT_HOOK_MS_MAX } from "../limits.ts";
 import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import { cronJobName } from "../schema/job-names.ts";
@@ -68,7 +78,6 @@ interface Load {
 }
 
 const PLAY_CLIENT = "play";
-const BUSY_QUEUES_WARNING = `Queue handlers were still running ${formatDuration(FUNCTION_GRACE_MS)} after the load, so the results and a teardown may have missed unfinished work.`;
 const CRASH_REASON = "nothing caught it, so a real process would have ended";
 const DIRECT: KvObserver = { needsFrames: false, roundTrip: (operation, _, send) => send(operation) };
 const NO_ROUTE: Route = { open: refuseHandle, ended: AbortSignal.abort() };
@@ -82,6 +91,8 @@ export class ScriptRun {
   readonly awaitedRequest: AwaitedRequest;
   readonly #options: ScriptRunOptions;
   readonly #host: ScriptHost;
+  /** How long functions and jobs may continue after the last phase. */
+  readonly #graceMs: number;
   readonly #calls: CallRecorder;
   readonly #privateStores: PrivateStores;
   // The play, the load and the teardown end at different times, so each has a signal. A run that stops early aborts all of them.
@@ -110,17 +121,19 @@ export class ScriptRun {
   #timeline: Timeline | undefined;
   /** In the primary region. */
   #hookClient: (() => ClusterKv) | undefined;
-  #areQueuesBusy = false;
+  /** How long the run had waited for the queues when it gave up. */
+  #busyQueuesAfterMs: number | null = null;
   #loadDates: LoadDates | undefined;
 
   constructor(options: ScriptRunOptions) {
     const { cluster, recorder, writes, signal } = options;
-    const { clock } = cluster;
+    const { clock, topology } = cluster;
     const host = ScriptHost.forRun(cluster.mode);
     this.#options = options;
     this.#host = host;
+    this.#graceMs = allowForDelay(FUNCTION_GRACE_MS, topology.regions);
     const primaryRegion = (): Region => this.#primaryRegion();
-    this.jobs = new JobRunner({ clock, recorder, host, primaryRegion });
+    this.jobs = new JobRunner({ clock, recorder, host, topology, primaryRegion });
     this.#calls = new CallRecorder({ clock, recorder, writes, host, jobs: this.jobs });
     this.awaitedRequest = new AwaitedRequest(host.otherRequests.inFlight, clock);
     this.#privateStores = new PrivateStores(clock, host.clock);
@@ -199,7 +212,8 @@ export class ScriptRun {
       ...this.#host.stores.warnings,
       ...this.#host.warnings,
       ...this.missedCronJobs.map(missedCronJobWarning),
-      ...(this.#areQueuesBusy ? [BUSY_QUEUES_WARNING] : []),
+      ...(this.#busyQueuesAfterMs === null ? [] : [busyQueuesWarning(this.#busyQueuesAfterMs)]),
+      ...(this.jobs.missedRetries > 0 ? [missedRetriesWarning(this.jobs.missedRetries)] : []),
     ];
   }
 
@@ -262,6 +276,7 @@ export class ScriptRun {
         clock: cluster.clock,
         host: this.#host,
         copy,
+        timeoutMs: allowForDelay(SCRIPT_HOOK_MS_MAX, cluster.topology.regions),
       });
       await this.#pending.functions.settled();
     }
@@ -283,8 +298,17 @@ export class ScriptRun {
       wallNowMs,
       sleep: (durationMs) => this.#host.serve(() => clock.sleepUntil(clock.nowMs() + durationMs, ended)),
       primaryRegion: () => this.#primaryRegion(),
-      attempt: ({ name, region = this.#primaryRegion(), id }, work) =>
-        this.jobs.run({ name: cronJobName(name), region: parseRegion(region), id, owner: this.#moduleTask }, work),
+      attempt: ({ name, region = this.#primaryRegion(), id, backoffMs }, work) =>
+        this.jobs.run(
+          {
+            name: cronJobName(name),
+            region: parseRegion(region),
+            id,
+            backoffMs: () => backoffMs,
+            owner: this.#moduleTask,
+          },
+          work,
+        ),
     });
   }
 
@@ -304,7 +328,10 @@ export class ScriptRun {
     this.#startCronJobs(endAtMs);
     if (this.functions.records.length > 0) {
       // It never rejects, and ends with the load.
-      void this.functions.endAllAt(recorder.originAtMs + endAtMs + FUNCTION_GRACE_MS, this.#loadEnded.signal);
+      void this.functions.endOverdue(
+        { endAtMs: recorder.originAtMs + endAtMs, graceMs: this.#graceMs },
+        this.#loadEnded.signal,
+      );
     }
     if (play === undefined || signal.aborted) {
       return;
@@ -352,12 +379,18 @@ export class ScriptRun {
       cluster: { clock },
       signal,
     } = this.#options;
-    const deadlineMs = clock.nowMs() + FUNCTION_GRACE_MS;
+    const startAtMs = clock.nowMs();
+    let timeoutMs = this.#graceMs;
+    let isPending: boolean;
     do {
       await clock.sleepUntil(clock.nowMs() + QUEUE_IDLE_MS, signal);
       const activities = Object.values(this.#pending).map((pending) => pending.takeHandlerActivity());
-      this.#areQueuesBusy = !signal.aborted && activities.includes(true);
-    } while ((this.#areQueuesBusy || (this.jobs.awaitsRetry && !signal.aborted)) && clock.nowMs() < deadlineMs);
+      const isBusy = activities.includes(true);
+      const { awaitsRetry, awaitsDelayedRetry } = this.jobs;
+      timeoutMs = awaitsDelayedRetry ? this.#graceMs + JOB_DELAYED_RETRY_MS_MAX : timeoutMs;
+      this.#busyQueuesAfterMs = isBusy && !signal.aborted ? timeoutMs : null;
+      isPending = isBusy || awaitsRetry || awaitsDelayedRetry;
+    } while (isPending && !signal.aborted && clock.nowMs() < startAtMs + timeoutMs);
   }
 
   #endTasks(): void {
@@ -425,6 +458,14 @@ export class ScriptRun {
     const database = this.#options.hasRealDatabases ? this.#host.stores.mainDatabase : undefined;
     return database && kv instanceof Kv ? kv.onDatabase(database) : kv;
   }
+}
+
+function busyQueuesWarning(afterMs: number): string {
+  return `Queue handlers were still running ${formatDuration(afterMs)} after the load, so the results and a teardown may have missed unfinished work.`;
+}
+
+function missedRetriesWarning(jobs: number): string {
+  return `The run ended before the retries of ${counted(jobs, "job")} that may have failed because of a deliberate delay, so the results and a teardown may have missed their work.`;
 }
 
 function refuseHandle(): never {
