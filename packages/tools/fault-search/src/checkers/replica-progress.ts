@@ -9,6 +9,7 @@ import { encodeKey, partsOfVersionstamp } from "@kvorum/keyspace";
 import type { Consistency, Outcome } from "@kvorum/kv";
 import { caughtUpIndexOf, findLeader, type ReplicaStatus } from "@kvorum/replica";
 import type { SimDatacenter } from "@kvorum/sim-cluster";
+import { replicationDelayMsOf } from "@kvorum/wan";
 import { CATCH_UP, PROGRESS } from "../limits.ts";
 import type { Violation } from "../trace/violation.ts";
 import type { SimulatedWorld } from "../world/world.ts";
@@ -183,7 +184,12 @@ export class BacklogCheck {
   }
 
   async #checkBoundedReads(): Promise<Violation | null> {
-    const { timeline } = this.#world;
+    const { cluster, time, timeline } = this.#world;
+    // A learner can prove no age for a time at which it was paused or cut off. A delayed one still shows the state of that time.
+    const delayMs = Math.max(...this.#behind.map(({ region }) => replicationDelayMsOf(cluster.topology, region)));
+    if (delayMs > 0) {
+      await time.advance(delayMs);
+    }
     for (const node of this.#behind) {
       const { appliedIndex } = mustExist(node.status ?? undefined, `the status of ${node.id}`);
       const missedAtMs = this.#commits.find(({ index }) => index > appliedIndex)?.atMs ?? timeline.nowMs;

@@ -236,3 +236,10 @@ test.each([
 ])("run: %s (seed %i)", { tags: ["full"] }, async (_, seed) => {
   expect(describeFailure(await run(drawRunPlan({ seed, safetyMs: 60_000 })))).toBeNull();
 });
+
+test("run: bounded reads are checked on a state from after the faults, also in a delayed region", async () => {
+  // Its relay is paused for 8 s behind a backlog, and then shows the state of that pause for a delay of 12 s.
+  const result = await run(drawRunPlan({ seed: 7_393_019, safetyMs: 60_000 }));
+  expect(describeFailure(result)).toBeNull();
+  expect(result.probes.progress_checked).toBe(1);
+});
