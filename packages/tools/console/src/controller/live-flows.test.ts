@@ -41,6 +41,14 @@ test("live flows: a restarted process counts from zero, and an unresponsive one 
   expect(flowsBetween(poll(0, null), poll(200, { other: 50 }), () => 1)).toEqual([]);
 });
 
+test("live flows: messages and faults of a datacenter that is not a member are left out", () => {
+  const removed = { to: "removed" as never };
+  const active = ["removed", "europe-west3"].map((from) => ({ from, to: null, bothWays: true, partitioned: true }));
+  const delays = linkDelaysOf(findPreset("deploy") as Topology, { enabled: true, active });
+  expect(flowsBetween(poll(0, removed), poll(200, { ...removed, ship: 1 }), delays)).toEqual([]);
+  expect(delays("us-east4-a", "europe-west3-a")).toBeNull();
+});
+
 test("live flows: a write crosses the WAN once, to a region's relay, with the link's latency", async () => {
   const topology = findPreset("deploy") as Topology;
   await using cluster = await createSimCluster({ topology, seed: 7, regionLeaseMs: null });

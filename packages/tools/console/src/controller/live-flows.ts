@@ -1,8 +1,10 @@
 // Estimates the traffic between real datacenters from the difference of their message counters between two polls.
+
+import { KvorumError } from "@kvorum/base";
 import type { ClusterStatus, LinksInForce } from "@kvorum/cluster";
 import type { FlowKind } from "@kvorum/measurements";
 import type { SentMessages } from "@kvorum/protocol";
-import { type Topology, WanModel } from "@kvorum/wan";
+import { datacentersOf, type Topology, WanModel } from "@kvorum/wan";
 import type { Flow } from "../protocol/update.ts";
 
 /** The result of one poll. Times are in ms since the start. */
@@ -11,8 +13,11 @@ export interface Poll {
   readonly status: ClusterStatus;
 }
 
-/** How long a message takes from one datacenter to another, in ms; null: it does not arrive. */
-export type LinkDelays = (from: string, to: string) => number | null;
+/**
+ * How long a message takes from one datacenter to another, in ms. Null: it does not arrive. Undefined: one of them was removed, or added
+ * after the console started, so the page has no such link.
+ */
+export type LinkDelays = (from: string, to: string) => number | null | undefined;
 
 const KINDS: readonly FlowKind[] = ["append", "ship", "request", "answer", "heartbeat", "other"];
 
@@ -37,8 +42,21 @@ export class LiveFlows {
 
 export function linkDelaysOf(topology: Topology, { enabled, active }: LinksInForce): LinkDelays {
   const wan = new WanModel({ topology, seed: 0, enabled });
-  wan.configure({ changes: active });
+  for (const change of active) {
+    try {
+      wan.configure({ changes: [change] });
+    } catch (thrown) {
+      // A fault may name a datacenter that was removed, or added after the console started.
+      if (KvorumError.from(thrown).code !== "invalid_argument") {
+        throw thrown;
+      }
+    }
+  }
+  const known: readonly string[] = datacentersOf(topology);
   return (from, to) => {
+    if (!known.includes(from) || !known.includes(to)) {
+      return undefined;
+    }
     const { partitioned, oneWayMs } = wan.link({ from, to }).conditions;
     return partitioned ? null : oneWayMs;
   };
@@ -54,6 +72,9 @@ export function flowsBetween(before: Poll, after: Poll, wayTimeMs: LinkDelays): 
     return node.sentMessages.flatMap((sent) => {
       const sentBefore = nodeBefore.sentMessages.find(({ to }) => to === sent.to);
       const takesMs = wayTimeMs(datacenter, sent.to);
+      if (takesMs === undefined) {
+        return [];
+      }
       return KINDS.flatMap((kind) =>
         momentsBetween(before, after, newMessages(kind, sent, sentBefore)).map(({ sentAtMs, messages }) => ({
           kind,

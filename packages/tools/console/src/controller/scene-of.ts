@@ -1,6 +1,6 @@
 // Converts the nodes' status into the scene that the page draws.
 import type { ClusterStatus, DatacenterStatus } from "@kvorum/cluster";
-import { regionOf, type Topology } from "@kvorum/wan";
+import type { Topology } from "@kvorum/wan";
 import type { Role, Scene, SceneDatacenter, SceneRegion } from "../protocol/scene.ts";
 
 export interface PollResult {
@@ -23,7 +23,7 @@ export function sceneOf(polled: PollResult): Scene {
   const datacenters = status.datacenters.map((one) => ({
     datacenter: one.datacenter,
     region: one.region,
-    part: partOf(one, { leader, topology }),
+    part: partOf(one, status),
     state: stateOf(one, starting),
     lagEntries: one.lagEntries,
     ageMs: ageMsOf(one, leader),
@@ -62,18 +62,16 @@ function ageMsOf({ node, lagEntries }: DatacenterStatus, leader: string | null):
   return node?.freshnessAgeMs ?? node?.silenceMs ?? null;
 }
 
-function partOf(
-  { datacenter, region, learner, node }: DatacenterStatus,
-  { leader, topology }: { readonly leader: string | null; readonly topology: Topology },
-): Role {
+function partOf({ datacenter, region, learner, node }: DatacenterStatus, { leader, datacenters }: ClusterStatus): Role {
   if (datacenter === leader) {
     return "leader";
   }
   if (!learner) {
     return "voter";
   }
-  const source = node?.shipSource ?? null;
-  return source !== null && regionOf(topology, source) !== region ? "relay" : "learner";
+  // The status does not list a source that was removed, or added after the console started.
+  const source = datacenters.find((it) => it.datacenter === node?.shipSource);
+  return source !== undefined && source.region !== region ? "relay" : "learner";
 }
 
 function stateOf(
