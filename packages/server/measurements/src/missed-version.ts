@@ -2,7 +2,7 @@
 //
 // Neither check has false positives. With each read, a client reports its acknowledged commits and the newest state it
 // has seen. Anything omitted or not comparable does not count as a violation.
-import { copyBytes, type InstantMs } from "@kvorum/base";
+import { type ClientId, copyBytes, type InstantMs } from "@kvorum/base";
 import { partsOfVersionstamp } from "@kvorum/keyspace";
 import {
   type AppliedCommand,
@@ -28,8 +28,12 @@ export function missedVersionOf(version: CommittedVersion): MissedVersion {
     key: copyBytes(key, 0, key.length),
     versionstamp,
     commitAtMs,
-    writer: commitIdOf(version)?.clientId ?? null,
+    writer: writerOf(version),
   };
+}
+
+export function writerOf(version: CommittedVersion): ClientId | null {
+  return commitIdOf(version)?.clientId ?? null;
 }
 
 /** The reader wrote this version and had received the acknowledgement. */

@@ -62,10 +62,32 @@ export class PendingRead implements ReadVerdict {
       this.missed = missedVersionOf(version);
       this.stalenessMs = Math.max(this.stalenessMs, this.readAtMs - commitAtMs);
     }
-    this.versionsMissed = Math.min(this.versionsMissed + 1, STALE_READ_VERSIONS_MAX);
-    if (this.audit !== null) {
-      this.#verifySession(this.audit, version);
+    this.countMissed(1);
+    this.verifySession(version);
+  }
+
+  countMissed(versions: number): void {
+    this.versionsMissed = Math.min(this.versionsMissed + versions, STALE_READ_VERSIONS_MAX);
+  }
+
+  /** Whether a later version can change more than the count and `readYourWrites`. */
+  needsVersionsAfter(version: CommittedVersion): boolean {
+    const { audit } = this;
+    if (this.missed === null || audit === null) {
+      return this.missed === null;
     }
+    if (audit.remembered !== undefined) {
+      return this.missedVersions.length < STALE_READ_VERSIONS_KEPT_MAX;
+    }
+    // What the session has seen precedes later versions too, unless it is of an epoch that this replica has yet to reach.
+    return (
+      this.monotonicReads === null && (audit.seen?.epoch ?? 0) > partsOfVersionstamp(version.written.versionstamp).epoch
+    );
+  }
+
+  /** Whether a version of its own client could still show a violation. */
+  get awaitsOwnWrite(): boolean {
+    return this.audit?.clientId != null && this.audit.remembered === undefined && this.readYourWrites === null;
   }
 
   /** Records that the read may have missed versions that were committed from `sinceMs` on. */
@@ -76,7 +98,12 @@ export class PendingRead implements ReadVerdict {
     }
   }
 
-  #verifySession(audit: AuditMetadata, version: CommittedVersion): void {
+  /** Precondition: the read missed this version. */
+  verifySession(version: CommittedVersion): void {
+    const { audit } = this;
+    if (audit === null) {
+      return;
+    }
     if (audit.remembered !== undefined) {
       // This client's responses are recorded elsewhere.
       if (this.missedVersions.length < STALE_READ_VERSIONS_KEPT_MAX) {

@@ -2,8 +2,9 @@ import { type ClientId, createEpoch, createInstantMs, createLogIndex, parseClien
 import { createVersionstamp } from "@kvorum/keyspace";
 import type { AuditMetadata, ReadRange } from "@kvorum/kv";
 import type { EntryWrites, ServedRead } from "@kvorum/replica";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { STALE_READS_PENDING_MAX } from "./limits.ts";
+import { PendingRead } from "./pending-read.ts";
 import type { ReadVerdict } from "./read-verdict.ts";
 import { StaleReadLedger } from "./stale-read-ledger.ts";
 
@@ -214,4 +215,34 @@ test("StaleReadLedger: missing a previously seen version violates monotonic read
   ledger.apply(4, [{ clientId: bob, sequence: 1 }, "a"]);
   ledger.ledger.completeAsOf(at(10));
   expect(ledger.verdicts.map(({ monotonicReads }) => monotonicReads?.writer)).toEqual([bob, undefined, undefined]);
+});
+
+test.for([
+  ["a hot key", point("a")],
+  ["a hot range", span("a", "b")],
+] as const)("StaleReadLedger: a backlog on %s does not visit every read for every write", ([, range]) => {
+  const count = 200;
+  const audit: AuditMetadata = {
+    clientId: ada,
+    clientName: "",
+    callSite: "",
+    acknowledged: [{ first: 1, last: 1 }],
+    seen: null,
+  };
+  const miss = vi.spyOn(PendingRead.prototype, "miss");
+  const replica = new Ledger();
+  for (let i = 0; i < count; i++) {
+    replica.read(1_000 + i, [range], { audit });
+  }
+  for (let sequence = 1; sequence < count; sequence++) {
+    replica.apply(sequence, [{ clientId: bob, sequence }, "a"]);
+  }
+  replica.apply(count, [{ clientId: ada, sequence: 1 }, "a"]);
+  replica.ledger.completeAsOf(at(2_000));
+  const visits = miss.mock.calls.length;
+  miss.mockRestore();
+  expect(visits).toBe(count);
+  expect(replica.verdicts.map((it) => [it.versionsMissed, it.readYourWrites?.commitAtMs])).toEqual(
+    Array(count).fill([count, count]),
+  );
 });

@@ -19,15 +19,19 @@ import { STALE_READS_PENDING_MAX } from "./limits.ts";
 import type { CommittedVersion } from "./missed-version.ts";
 import { PackedReadQueue } from "./packed-read-queue.ts";
 import { PendingRead } from "./pending-read.ts";
+import { ReadGroup } from "./read-group.ts";
 import type { ReadVerdict } from "./read-verdict.ts";
+
+type Covered = Pick<ServedRead, "database" | "ranges">;
 
 export class StaleReadLedger implements ReadObserver {
   readonly #verify: (verdict: ReadVerdict) => void;
   /** The reads without a verdict are those of #indexed followed by those of #unindexed, in the order of readAtMs. */
   readonly #indexed = new Fifo<PendingRead>();
   readonly #unindexed = new PackedReadQueue();
-  readonly #pointsByKey = new Map<string, Set<PendingRead>>();
-  readonly #spans = new Set<PendingRead>();
+  readonly #pointsByKey = new Map<string, ReadGroup>();
+  /** By `spanTextOf`. */
+  readonly #spans = new Map<string, Covered & { readonly group: ReadGroup }>();
   #unjudged = 0;
   #completeAsOfMs = createInstantMs(0);
 
@@ -64,12 +68,23 @@ export class StaleReadLedger implements ReadObserver {
   /** Records an applied entry, which a pending read may already have seen. */
   applied(writes: EntryWrites): void {
     this.completeAsOf(writes.commitAtMs);
-    this.#forEachAffected(writes, (read, version) => read.miss(version));
+    if (!Number.isNaN(writes.commitAtMs)) {
+      this.#forEachAffected(
+        writes,
+        (group, version) => group.miss(version),
+        (read) => read.miss(dropOf(read, writes)),
+      );
+    }
   }
 
   appliedUntimed(writes: EntryWrites | null, sinceMs: InstantMs): void {
     if (writes !== null) {
-      this.#forEachAffected(writes, (read) => read.position.index < writes.index && read.leaveUndecided(sinceMs));
+      const visit = (read: PendingRead): void => {
+        if (read.position.index < writes.index) {
+          read.leaveUndecided(sinceMs);
+        }
+      };
+      this.#forEachAffected(writes, (group) => group.reads.forEach(visit), visit);
       return;
     }
     while (this.awaiting > 0) {
@@ -85,25 +100,30 @@ export class StaleReadLedger implements ReadObserver {
     }
   }
 
-  #forEachAffected(writes: EntryWrites, visit: (read: PendingRead, version: CommittedVersion) => void): void {
+  #forEachAffected(
+    writes: EntryWrites,
+    visitGroup: (group: ReadGroup, version: CommittedVersion) => void,
+    visitDropped: (read: PendingRead) => void,
+  ): void {
     if (this.awaiting === 0) {
       return;
     }
     this.#indexPending();
     for (const written of writes.writtenKeys) {
       const version = versionOf(written, writes);
-      for (const read of this.#pointsByKey.get(textOf(written)) ?? []) {
-        visit(read, version);
+      const points = this.#pointsByKey.get(textOf(written));
+      if (points !== undefined) {
+        visitGroup(points, version);
       }
-      for (const read of this.#spans) {
-        if (reads(read, written)) {
-          visit(read, version);
+      for (const span of this.#spans.values()) {
+        if (reads(span, written)) {
+          visitGroup(span.group, version);
         }
       }
     }
     for (const dropped of writes.droppedDatabases) {
       for (const read of this.#indexed.toArray().filter(({ database }) => database === dropped)) {
-        visit(read, dropOf(read, writes));
+        visitDropped(read);
       }
     }
   }
@@ -126,11 +146,15 @@ export class StaleReadLedger implements ReadObserver {
       if (read.ranges.every(isSingleKeyRange)) {
         for (const range of read.ranges) {
           const text = textOf({ database: read.database, key: range.start });
-          const reads = this.#pointsByKey.get(text) ?? new Set();
-          this.#pointsByKey.set(text, reads.add(read));
+          const group = this.#pointsByKey.get(text) ?? new ReadGroup();
+          this.#pointsByKey.set(text, group);
+          group.add(read);
         }
       } else {
-        this.#spans.add(read);
+        const text = spanTextOf(read);
+        const span = this.#spans.get(text) ?? { database: read.database, ranges: read.ranges, group: new ReadGroup() };
+        this.#spans.set(text, span);
+        span.group.add(read);
       }
     }
   }
@@ -140,11 +164,20 @@ export class StaleReadLedger implements ReadObserver {
     if (read === undefined) {
       return this.#unindexed.take();
     }
-    this.#spans.delete(read);
+    if (!read.ranges.every(isSingleKeyRange)) {
+      const text = spanTextOf(read);
+      const group = this.#spans.get(text)?.group;
+      group?.remove(read);
+      if (group?.isEmpty) {
+        this.#spans.delete(text);
+      }
+      return read;
+    }
     for (const range of read.ranges) {
       const text = textOf({ database: read.database, key: range.start });
-      const reads = this.#pointsByKey.get(text);
-      if (reads?.delete(read) === true && reads.size === 0) {
+      const group = this.#pointsByKey.get(text);
+      group?.remove(read);
+      if (group?.isEmpty) {
         this.#pointsByKey.delete(text);
       }
     }
@@ -162,7 +195,11 @@ function textOf({ database, key }: WrittenKey): string {
   return `${database}\n${Reflect.apply(String.fromCharCode, null, key)}`;
 }
 
-function reads({ database, ranges }: ServedRead, written: WrittenKey): boolean {
+function spanTextOf({ database, ranges }: Covered): string {
+  return JSON.stringify(ranges.map(({ start, end }) => [start, end].map((key) => textOf({ database, key }))));
+}
+
+function reads({ database, ranges }: Covered, written: WrittenKey): boolean {
   return database === written.database && ranges.some((range) => covers(range, written.key));
 }
 
