@@ -3,7 +3,9 @@
 import type { Distribution } from "@kvorum/measurements";
 import type { FunctionMetrics } from "./function-schema.ts";
 import { PERCENTILE_SAMPLES_MIN, SCHEDULING_DOMINANT_SHARE } from "./limits.ts";
-import { distributionOf, PERCENTILES, type Percentile, REGION_METRICS, sampleCountOf } from "./metrics.ts";
+import { type Metric, metricOf } from "./metric-of.ts";
+import { PERCENTILES, type Percentile } from "./metrics.ts";
+import { distributionOf, REGION_METRICS, sampleCountOf } from "./region-metrics.ts";
 import type { Caveat, RegionMetrics } from "./region-schema.ts";
 import type { Scheduling } from "./report.ts";
 import type { Result } from "./results.ts";
@@ -46,9 +48,13 @@ export function caveatsOfFunction(
   );
 }
 
-/** What scheduling is estimated to add to a percentile of a metric, in ms. */
-export function addedMsOf({ addedMs }: Scheduling, metric: string, percentile: Percentile): number {
-  return addedMs[metric === "eventualReadMs" ? "local" : "replicated"][percentile] ?? 0;
+/** What scheduling is estimated to add to a percentile of a duration, in ms. One that waits for no flush involves a single node. */
+export function addedMsOf(
+  { addedMs }: Scheduling,
+  { flushWaits }: Pick<Metric, "flushWaits">,
+  percentile: Percentile,
+): number {
+  return addedMs[flushWaits === 0 ? "local" : "replicated"][percentile] ?? 0;
 }
 
 export function isAmongFailures(result: Result | undefined): boolean {
@@ -88,7 +94,7 @@ function findCaveats(
   if (failed > 0 && bounds?.[`${name}.${percentile}`]?.[1] === null) {
     return ["failed"];
   }
-  const addedMs = scheduling === null ? 0 : addedMsOf(scheduling, name, percentile);
+  const addedMs = scheduling === null ? 0 : addedMsOf(scheduling, metricOf({ metric: name }), percentile);
   return [
     ...(valueMs > 0 && addedMs >= SCHEDULING_DOMINANT_SHARE * valueMs ? (["scheduling"] as const) : []),
     ...(count < PERCENTILE_SAMPLES_MIN[percentile] ? (["few_samples"] as const) : []),

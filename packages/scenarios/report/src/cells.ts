@@ -13,9 +13,9 @@ import {
   PERCENTILES,
   RECOVERY_METRICS,
   REGION_COUNTS,
-  REGION_METRICS,
   RUN_METRICS,
 } from "./metrics.ts";
+import { REGION_METRICS } from "./region-metrics.ts";
 import type { Result } from "./results.ts";
 import { type Format, formatRange } from "./uncertainty.ts";
 

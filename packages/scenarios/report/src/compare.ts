@@ -17,7 +17,7 @@ import { resultText } from "./cells.ts";
 import type { Cdf } from "./distribution-schema.ts";
 import type { FunctionRow } from "./function-schema.ts";
 import { COMPARED_SAMPLES_MIN, DISTURBANCE_MS, LINK_TOLERANCE_FRACTION, LINK_TOLERANCE_MS } from "./limits.ts";
-import { distributionOf, isMeasured, REGION_METRICS } from "./metrics.ts";
+import { distributionOf, isMeasured, REGION_METRICS } from "./region-metrics.ts";
 import type { RegionRow } from "./region-schema.ts";
 import { type Check, outcomeOf, type Report, runVerdictOf, type Verdict } from "./report.ts";
 import { findResult, type Result } from "./results.ts";

@@ -20,6 +20,7 @@ export { REPORT_STYLE } from "./html/style.ts";
 export { EPISODE_LAG_MS_MIN, SAMPLE_MS_LIVE, SAMPLE_MS_SIM, SATURATION } from "./limits.ts";
 export { isLinkAsConfigured, isLinkReal, linkToleranceMs } from "./links.ts";
 export { renderMarkdown } from "./markdown.ts";
+export { type Metric, metricOf } from "./metric-of.ts";
 export {
   EXPOSURE_METRICS,
   FUNCTION_COUNTS,
@@ -32,10 +33,9 @@ export {
   type Percentile,
   RECOVERY_METRICS,
   REGION_COUNTS,
-  REGION_METRICS,
-  type RegionMetric,
   RUN_METRICS,
 } from "./metrics.ts";
+export { REGION_METRICS, type RegionMetric } from "./region-metrics.ts";
 export type { RegionMetrics, RegionRow, Visibility } from "./region-schema.ts";
 export {
   type Check,

@@ -4,7 +4,7 @@
 import { describeRoundTrips, placeOf } from "@kvorum/wan";
 import { legendOf } from "./caveats.ts";
 import { markedText, NOT_MEASURED } from "./cells.ts";
-import { columnsFor } from "./metrics.ts";
+import { columnsFor } from "./region-metrics.ts";
 import type { PhaseRow, Report } from "./report.ts";
 import { findResult, type Result } from "./results.ts";
 

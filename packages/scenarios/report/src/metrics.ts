@@ -1,10 +1,25 @@
-// Defines every metric once: its name and unit, how to read it and its range from a report, and its labels. results.ts turns them
-// into rows. Almost every name is its path in report.json; docs/reference/measurements.md defines each.
+// Defines every scalar metric once: its name, unit and traits, and how to read it and its range from a report. region-metrics.ts has the
+// distributions, and results.ts turns both into rows. Almost every name is its path in report.json;
+// docs/reference/measurements.md defines each.
 import { sumOf } from "@kvorum/base";
 import type { Distribution } from "@kvorum/measurements";
 import type { Bounds } from "./bounds.ts";
 import type { FunctionMetrics, FunctionRow } from "./function-schema.ts";
-import { type MetricTable, ms, number, percent } from "./metric-row.ts";
+import { bytes, bytesPerSecond, type CheckedTable, type MetricTable, ms, number, percent } from "./metric-row.ts";
+import {
+  AGE,
+  CERTIFICATE_AGE,
+  CLIENT_COUNT,
+  EXPOSURE,
+  FUNCTION_COUNT,
+  PEAK_EXPOSURE,
+  READ_COUNT,
+  RECOVERY,
+  RUN_COUNT,
+  RUN_DURATION,
+  STALE_COUNT,
+} from "./metric-traits.ts";
+import { isMeasured, sampleCountOf } from "./region-metrics.ts";
 import type { RegionMetrics, RegionRow } from "./region-schema.ts";
 import type { LinkRow, LinkTraffic, Measured, ReportTopology } from "./report.ts";
 import type { ExposurePoint } from "./series-schema.ts";
@@ -33,154 +48,40 @@ export const PERCENTILE_SHARES: Readonly<Record<Percentile, number>> = {
   max: 1,
 };
 
-/** The distribution fields of a region's row, and one nested field. */
-export type RegionMetricName =
-  | {
-      [Name in keyof RegionMetrics]-?: RegionMetrics[Name] extends Distribution | null ? Name : never;
-    }[keyof RegionMetrics]
-  | "staleReads.stalenessMs";
-
-export interface RegionMetric {
-  readonly name: RegionMetricName;
-  /** What it requires: active clients in the region, the visibility probe, or only replicas. */
-  readonly measuredBy: "clients" | "probe" | "replicas";
-  /** On the page and in tables; two lines on a terminal, broken where the space is. */
-  readonly heading: string;
-  /** The start and end of the measured interval. */
-  readonly meaning: string;
-  /** A detail metric, omitted where space is limited. */
-  readonly isDetail?: true;
-}
-
-/** The distributions of a client region, in the order in which a report shows them everywhere. */
-export const REGION_METRICS: readonly RegionMetric[] = [
-  {
-    name: "writeMs",
-    measuredBy: "clients",
-    heading: "write",
-    meaning: "from a write's scheduled start to its acknowledgement",
-  },
-  {
-    name: "strongReadMs",
-    measuredBy: "clients",
-    heading: "strong read",
-    meaning: "from the read's scheduled start to its response",
-  },
-  {
-    name: "sessionReadMs",
-    measuredBy: "clients",
-    heading: "session read",
-    meaning: "from the read's scheduled start to its response, including the wait for the session's bookmark",
-  },
-  {
-    name: "boundedReadMs",
-    measuredBy: "clients",
-    heading: "bounded read",
-    meaning: "from the read's scheduled start to its response, from a sufficiently fresh replica or from the leader",
-  },
-  {
-    name: "eventualReadMs",
-    measuredBy: "clients",
-    heading: "eventual read",
-    meaning: "from the read's scheduled start to its response, from the nearest live replica",
-  },
-  {
-    name: "listMs",
-    measuredBy: "clients",
-    heading: "list",
-    meaning: "from the scheduled start of a list page to its response",
-  },
-  {
-    name: "transactionMs",
-    measuredBy: "clients",
-    heading: "transaction",
-    meaning: "from the scheduled start of a read-modify-write to the write's acknowledgement, including retries",
-  },
-  {
-    name: "queueDeliveryMs",
-    measuredBy: "clients",
-    heading: "queue delivery",
-    meaning: "from the acknowledgement of an enqueue, or its due time, to a listener's handler",
-  },
-  {
-    name: "watchMs",
-    measuredBy: "clients",
-    heading: "watch",
-    meaning: "from the acknowledgement of a write to the watcher's notification",
-  },
-  {
-    name: "shipLagMs",
-    measuredBy: "replicas",
-    heading: "ship lag",
-    meaning: "from an entry's commit until a datacenter here has received it",
-    isDetail: true,
-  },
-  {
-    name: "durableLagMs",
-    measuredBy: "replicas",
-    heading: "durable lag",
-    meaning: "from an entry's commit until it is on disk at a datacenter here",
-    isDetail: true,
-  },
-  {
-    name: "replicationLagMs",
-    measuredBy: "replicas",
-    heading: "replication lag",
-    meaning: "from an entry's commit until a datacenter here has applied it; every entry counts",
-  },
-  {
-    name: "timeToVisibleMs",
-    measuredBy: "probe",
-    heading: "time to visible",
-    meaning: "from a write's acknowledgement to the first eventual read here that returns it, by a probe",
-  },
-  {
-    name: "staleReads.stalenessMs",
-    measuredBy: "clients",
-    heading: "staleness",
-    meaning: "of the stale reads: from the commit of the first newer version to the read",
-    isDetail: true,
-  },
-];
-
-export function distributionOf(row: RegionMetrics, name: RegionMetricName): Distribution | null {
-  return name === "staleReads.stalenessMs" ? row.staleReads.stalenessMs : row[name];
-}
-
-/** The samples behind a metric's percentiles, including failed operations. */
-export function sampleCountOf(row: RegionMetrics, name: RegionMetricName): number {
-  return (distributionOf(row, name)?.count ?? 0) + (row.operations.failedByMetric?.[name] ?? 0);
-}
-
-/** Whether it has any samples. */
-export function isMeasured(distribution: Distribution | null): distribution is Distribution {
-  return distribution !== null && distribution.count > 0;
-}
-
-/** The columns of a table with these rows: no details, and nothing of which no row has a sample. */
-export function columnsFor(rows: readonly RegionMetrics[]): readonly RegionMetric[] {
-  return REGION_METRICS.filter(
-    ({ name, isDetail }) => isDetail !== true && rows.some((row) => sampleCountOf(row, name) > 0),
-  );
-}
-
 /** The session audit's counts cover the whole run, and are absent from a phase's row. */
 type CountedRow = RegionMetrics & { readonly staleReads: Partial<RegionRow["staleReads"]> };
 
 /** Scalar metrics of a client region. Its row has their ranges under the same names. */
 export const REGION_COUNTS = {
-  "staleReads.reads": number(({ staleReads }) => staleReads.reads),
-  "staleReads.stale": number(({ staleReads }) => (staleReads.reads === 0 ? null : staleReads.stale)),
-  "staleReads.percent": percent(({ staleReads }) => percentOf(staleReads.stale, staleReads.reads)),
-  "staleReads.readYourWrites": number((row) => ifActive(row, row.staleReads.readYourWrites)),
-  "staleReads.monotonicReads": number((row) => ifActive(row, row.staleReads.monotonicReads)),
-  "operations.succeeded": number(({ operations }) => operations.succeeded),
-  "operations.failed": number((row) => (operationsIn([row]) === 0 ? null : row.operations.failed)),
-  "operations.failedPercent": percent(({ operations: { succeeded, failed } }) => percentOf(failed, failed + succeeded)),
-  probesUnseen: number(({ probesUnseen, timeToVisibleMs }) =>
-    timeToVisibleMs === null && probesUnseen === 0 ? null : probesUnseen,
-  ),
-} satisfies MetricTable<CountedRow, number>;
+  "staleReads.reads": { ...READ_COUNT, ...number(({ staleReads }) => staleReads.reads) },
+  "staleReads.stale": {
+    ...STALE_COUNT,
+    ...number(({ staleReads }) => (staleReads.reads === 0 ? null : staleReads.stale)),
+  },
+  "staleReads.percent": {
+    ...STALE_COUNT,
+    ...percent(({ staleReads }) => percentOf(staleReads.stale, staleReads.reads)),
+  },
+  "staleReads.readYourWrites": { ...READ_COUNT, ...number((row) => ifActive(row, row.staleReads.readYourWrites)) },
+  "staleReads.monotonicReads": { ...READ_COUNT, ...number((row) => ifActive(row, row.staleReads.monotonicReads)) },
+  "operations.succeeded": { ...CLIENT_COUNT, ...number(({ operations }) => operations.succeeded) },
+  "operations.failed": {
+    ...CLIENT_COUNT,
+    ...number((row) => (operationsIn([row]) === 0 ? null : row.operations.failed)),
+  },
+  "operations.failedPercent": {
+    ...CLIENT_COUNT,
+    ...percent(({ operations: { succeeded, failed } }) => percentOf(failed, failed + succeeded)),
+  },
+  probesUnseen: {
+    ...RUN_COUNT,
+    measuredBy: "probe",
+    whenSlower: "grows",
+    ...number(({ probesUnseen, timeToVisibleMs }) =>
+      timeToVisibleMs === null && probesUnseen === 0 ? null : probesUnseen,
+    ),
+  },
+} satisfies CheckedTable<CountedRow, number>;
 
 /** Null if the region's clients did nothing. */
 function ifActive(row: RegionMetrics, count: number | undefined): number | null {
@@ -190,14 +91,16 @@ function ifActive(row: RegionMetrics, count: number | undefined): number | null 
 
 /** The operations of several regions together. */
 export const OPERATION_TOTALS = {
-  "operations.succeeded": number((rows) =>
-    total(rows.map((row) => read(row, "operations.succeeded", row.operations.succeeded))),
-  ),
-  "operations.failed": number(failedIn),
-  "operations.failedPercent": percent((rows) =>
-    combine([failedIn(rows)], ([count = 0]) => Math.min(100, (100 * count) / operationsIn(rows))),
-  ),
-} satisfies MetricTable<readonly RegionMetrics[]>;
+  "operations.succeeded": {
+    ...CLIENT_COUNT,
+    ...number((rows) => total(rows.map((row) => read(row, "operations.succeeded", row.operations.succeeded)))),
+  },
+  "operations.failed": { ...CLIENT_COUNT, ...number(failedIn) },
+  "operations.failedPercent": {
+    ...CLIENT_COUNT,
+    ...percent((rows) => combine([failedIn(rows)], ([count = 0]) => Math.min(100, (100 * count) / operationsIn(rows)))),
+  },
+} satisfies CheckedTable<readonly RegionMetrics[]>;
 
 function operationsIn(rows: readonly RegionMetrics[]): number {
   return sumOf(rows, ({ operations }) => operations.succeeded + operations.failed);
@@ -214,22 +117,40 @@ type CountedFunction = FunctionMetrics & Partial<Pick<FunctionRow, "lost">>;
 
 /** Scalar metrics of a function workload, in one region or in several together. */
 export const FUNCTION_COUNTS = {
-  "function.succeeded": number((rows) => exactly(sumOf(rows, ({ functionMs }) => functionMs.count))),
-  "function.failed": number((rows) => (endedIn(rows) === 0 ? null : exactly(sumOf(rows, ({ failed }) => failed)))),
-  "function.failedPercent": percent((rows) =>
-    endedIn(rows) === 0 ? null : exactly((100 * sumOf(rows, ({ failed }) => failed)) / endedIn(rows)),
-  ),
-  "function.conflicts": number((rows) =>
-    rows.some(({ commits }) => commits) ? exactly(sumOf(rows, ({ conflicts = 0 }) => conflicts)) : null,
-  ),
-  "function.roundTrips": number((rows) => largest(rows.map((row) => read(row, "roundTrips.max", row.roundTrips?.max)))),
-  "function.lost": number((rows) =>
-    combine(
-      rows.map((row) => (row.functionMs.count === 0 && !row.lost ? null : read(row, "lost", row.lost))),
-      (counts) => sumOf(counts, (count) => count),
+  "function.succeeded": {
+    ...FUNCTION_COUNT,
+    ...number((rows) => exactly(sumOf(rows, ({ functionMs }) => functionMs.count))),
+  },
+  "function.failed": {
+    ...FUNCTION_COUNT,
+    ...number((rows) => (endedIn(rows) === 0 ? null : exactly(sumOf(rows, ({ failed }) => failed)))),
+  },
+  "function.failedPercent": {
+    ...FUNCTION_COUNT,
+    ...percent((rows) =>
+      endedIn(rows) === 0 ? null : exactly((100 * sumOf(rows, ({ failed }) => failed)) / endedIn(rows)),
     ),
-  ),
-} satisfies MetricTable<readonly CountedFunction[]>;
+  },
+  "function.conflicts": {
+    ...FUNCTION_COUNT,
+    ...number((rows) =>
+      rows.some(({ commits }) => commits) ? exactly(sumOf(rows, ({ conflicts = 0 }) => conflicts)) : null,
+    ),
+  },
+  "function.roundTrips": {
+    ...FUNCTION_COUNT,
+    ...number((rows) => largest(rows.map((row) => read(row, "roundTrips.max", row.roundTrips?.max)))),
+  },
+  "function.lost": {
+    ...FUNCTION_COUNT,
+    ...number((rows) =>
+      combine(
+        rows.map((row) => (row.functionMs.count === 0 && !row.lost ? null : read(row, "lost", row.lost))),
+        (counts) => sumOf(counts, (count) => count),
+      ),
+    ),
+  },
+} satisfies CheckedTable<readonly CountedFunction[]>;
 
 export function endedIn(rows: readonly FunctionMetrics[]): number {
   return sumOf(rows, ({ functionMs, failed }) => functionMs.count + failed);
@@ -237,22 +158,39 @@ export function endedIn(rows: readonly FunctionMetrics[]): number {
 
 /** What one region lacks of the committed data: the worst sample. Another region may have it; see `atRiskAmong`. */
 export const EXPOSURE_METRICS = {
-  "rpoExposure.entries": number((points) => largest(points.map((it) => read(it, "entries", it.entries)))),
-  "rpoExposure.bytes": number((points) => largest(points.map((it) => read(it, "bytes", it.bytes) ?? UNKNOWN))),
-  "rpoExposure.ageMs": ms((points) => largest(points.map((it) => read(it, "ageMs", it.ageMs) ?? UNKNOWN))),
-} satisfies MetricTable<readonly ExposurePoint[]>;
+  "rpoExposure.entries": {
+    ...EXPOSURE,
+    ...number((points) => largest(points.map((it) => read(it, "entries", it.entries)))),
+  },
+  "rpoExposure.bytes": {
+    ...EXPOSURE,
+    ...bytes((points) => largest(points.map((it) => read(it, "bytes", it.bytes) ?? UNKNOWN))),
+  },
+  "rpoExposure.ageMs": {
+    ...AGE,
+    ...ms((points) => largest(points.map((it) => read(it, "ageMs", it.ageMs) ?? UNKNOWN))),
+  },
+} satisfies CheckedTable<readonly ExposurePoint[]>;
 
 /** What faults cost a region: the worst of these recoveries. */
 export const RECOVERY_METRICS = {
-  catchUpMs: ms((all) => largest(all.map((it) => rangeOf(it, "catchUpMs", it.catchUpMs ?? Infinity)))),
-  "recovery.peakLagMs": ms((all) => largest(all.map((it) => read(it, "peakLagMs", it.peakLagMs)))),
-  "recovery.peakExposure.entries": number((all) => peakExposure(all, "entries")),
-  "recovery.peakExposure.bytes": number((all) => peakExposure(all, "bytes")),
-  "recovery.peakExposure.ageMs": ms((all) => peakExposure(all, "ageMs")),
-  "recovery.snapshots": number((all) =>
-    all.length === 0 ? null : total(all.map((it) => rangeOf(it, "neededSnapshot", Number(it.neededSnapshot)))),
-  ),
-} satisfies MetricTable<readonly Recovery[]>;
+  catchUpMs: {
+    ...RECOVERY,
+    clocks: "runner-and-node",
+    ...ms((all) => largest(all.map((it) => rangeOf(it, "catchUpMs", it.catchUpMs ?? Infinity)))),
+  },
+  "recovery.peakLagMs": { ...RECOVERY, ...ms((all) => largest(all.map((it) => read(it, "peakLagMs", it.peakLagMs)))) },
+  "recovery.peakExposure.entries": { ...PEAK_EXPOSURE, ...number((all) => peakExposure(all, "entries")) },
+  "recovery.peakExposure.bytes": { ...PEAK_EXPOSURE, ...bytes((all) => peakExposure(all, "bytes")) },
+  "recovery.peakExposure.ageMs": { ...AGE, measuredBy: "faults", ...ms((all) => peakExposure(all, "ageMs")) },
+  "recovery.snapshots": {
+    ...RUN_COUNT,
+    measuredBy: "faults",
+    ...number((all) =>
+      all.length === 0 ? null : total(all.map((it) => rangeOf(it, "neededSnapshot", Number(it.neededSnapshot)))),
+    ),
+  },
+} satisfies CheckedTable<readonly Recovery[]>;
 
 function peakExposure(all: readonly Recovery[], field: "entries" | "bytes" | "ageMs"): Bounds | null {
   return largest(
@@ -262,41 +200,74 @@ function peakExposure(all: readonly Recovery[], field: "entries" | "bytes" | "ag
 
 /** Of the links from one place to another: their sum, or the busiest. */
 export const LINK_METRICS = {
-  "link.bytes": number((links) => total(links.map((it) => read(it, "bytes", it.bytes)))),
-  "link.bytesPerSecond": number((links) => total(links.map((it) => read(it, "bytesPerSecond", it.bytesPerSecond)))),
-  "link.utilizationPercent": percent(busiest),
-} satisfies MetricTable<readonly (LinkRow | LinkTraffic)[]>;
+  "link.bytes": { ...RUN_COUNT, ...bytes((links) => total(links.map((it) => read(it, "bytes", it.bytes)))) },
+  "link.bytesPerSecond": {
+    ...RUN_COUNT,
+    ...bytesPerSecond((links) => total(links.map((it) => read(it, "bytesPerSecond", it.bytesPerSecond)))),
+  },
+  "link.utilizationPercent": { ...RUN_COUNT, ...percent(busiest) },
+} satisfies CheckedTable<readonly (LinkRow | LinkTraffic)[]>;
 
 /** Write unavailability: the worst outage. */
 export const OUTAGE_METRICS = {
-  "outages.count": number((outages) => exactly(outages.length)),
-  "outages.rtoMs": ms((outages) => largest(outages.map((it) => read(it, "rtoMs", it.rtoMs ?? Infinity)))),
-  "outages.detectMs": ms((outages) => largest(outages.map((it) => read(it, "detectMs", it.detectMs)))),
-  "outages.electMs": ms((outages) => largest(outages.map((it) => read(it, "electMs", it.electMs)))),
-  "outages.firstCommitMs": ms((outages) => largest(outages.map((it) => read(it, "firstCommitMs", it.firstCommitMs)))),
-} satisfies MetricTable<readonly Outage[]>;
+  "outages.count": { ...RUN_COUNT, ...number((outages) => exactly(outages.length)) },
+  "outages.rtoMs": {
+    ...RUN_DURATION,
+    ...ms((outages) => largest(outages.map((it) => read(it, "rtoMs", it.rtoMs ?? Infinity)))),
+  },
+  "outages.detectMs": {
+    ...RUN_DURATION,
+    clocks: "runner-and-node",
+    ...ms((outages) => largest(outages.map((it) => read(it, "detectMs", it.detectMs)))),
+  },
+  "outages.electMs": {
+    ...RUN_DURATION,
+    clocks: "two-nodes",
+    ...ms((outages) => largest(outages.map((it) => read(it, "electMs", it.electMs)))),
+  },
+  "outages.firstCommitMs": {
+    ...RUN_DURATION,
+    clocks: "runner-and-node",
+    ...ms((outages) => largest(outages.map((it) => read(it, "firstCommitMs", it.firstCommitMs)))),
+  },
+} satisfies CheckedTable<readonly Outage[]>;
 
 /** Scalar metrics of the whole run. The report may have further ranges under the same names. */
 export const RUN_METRICS = {
-  "durability.acknowledged": number(({ durability }) => exactly(durability.acknowledged)),
-  "durability.lost": number(({ durability }) => exactly(durability.lost)),
-  "durability.lostUncertified": number(({ durability }) => exactly(durability.lostUncertified)),
-  "durability.datacentersDurableAtAckMin": number(({ durability }) => exactly(durability.datacentersDurableAtAckMin)),
-  "failover.count": number(({ failovers }) => exactly(failovers.length)),
-  "certificate.count": number(({ failovers }) =>
-    exactly(failovers.filter(({ certificate }) => certificate !== null).length),
-  ),
-  "certificate.commits": number((run) => worstCertificate(run, "commits", UNKNOWN)),
-  "certificate.oldestAgeMs": ms((run) => worstCertificate(run, "oldestAgeMs", null)),
-  "certificate.spanMs": ms((run) => worstCertificate(run, "spanMs", UNKNOWN)),
-  "quorumMs.p50": ms(({ quorumMs }) => (isMeasured(quorumMs) ? exactly(quorumMs.p50) : null)),
-  "quorumMs.p99": ms(({ quorumMs }) => (isMeasured(quorumMs) ? exactly(quorumMs.p99) : null)),
-  "saturation.count": number(({ saturation = [] }) => exactly(saturation.length)),
-  "saturation.lagGrowthMsPerSecond": number(
-    ({ saturation = [] }) =>
-      largest(saturation.map((row) => rangeOf(row, "lagGrowthMsPerSecond", row.lagGrowthMsPerSecond))) ?? exactly(0),
-  ),
-} satisfies MetricTable<Measured>;
+  "durability.acknowledged": { ...RUN_COUNT, ...number(({ durability }) => exactly(durability.acknowledged)) },
+  "durability.lost": { ...RUN_COUNT, ...number(({ durability }) => exactly(durability.lost)) },
+  "durability.lostUncertified": { ...RUN_COUNT, ...number(({ durability }) => exactly(durability.lostUncertified)) },
+  "durability.datacentersDurableAtAckMin": {
+    ...RUN_COUNT,
+    ...number(({ durability }) => exactly(durability.datacentersDurableAtAckMin)),
+  },
+  "failover.count": { ...RUN_COUNT, ...number(({ failovers }) => exactly(failovers.length)) },
+  "certificate.count": {
+    ...RUN_COUNT,
+    ...number(({ failovers }) => exactly(failovers.filter(({ certificate }) => certificate !== null).length)),
+  },
+  "certificate.commits": {
+    ...RUN_COUNT,
+    measuredBy: "forced-failovers",
+    ...number((run) => worstCertificate(run, "commits", UNKNOWN)),
+  },
+  "certificate.oldestAgeMs": {
+    ...CERTIFICATE_AGE,
+    clocks: "runner-and-node",
+    ...ms((run) => worstCertificate(run, "oldestAgeMs", null)),
+  },
+  "certificate.spanMs": { ...CERTIFICATE_AGE, ...ms((run) => worstCertificate(run, "spanMs", UNKNOWN)) },
+  "quorumMs.p50": { ...RUN_DURATION, ...ms(({ quorumMs }) => (isMeasured(quorumMs) ? exactly(quorumMs.p50) : null)) },
+  "quorumMs.p99": { ...RUN_DURATION, ...ms(({ quorumMs }) => (isMeasured(quorumMs) ? exactly(quorumMs.p99) : null)) },
+  "saturation.count": { ...RUN_COUNT, ...number(({ saturation = [] }) => exactly(saturation.length)) },
+  "saturation.lagGrowthMsPerSecond": {
+    ...RUN_COUNT,
+    ...number(
+      ({ saturation = [] }) =>
+        largest(saturation.map((row) => rangeOf(row, "lagGrowthMsPerSecond", row.lagGrowthMsPerSecond))) ?? exactly(0),
+    ),
+  },
+} satisfies CheckedTable<Measured>;
 
 function worstCertificate(
   { failovers }: Measured,

@@ -6,7 +6,6 @@ import type { FunctionMetrics, FunctionRow } from "./function-schema.ts";
 import type { MetricTable } from "./metric-row.ts";
 import {
   CLUSTER_METRICS,
-  distributionOf,
   EXPOSURE_METRICS,
   FUNCTION_COUNTS,
   LINK_METRICS,
@@ -16,11 +15,10 @@ import {
   type Percentile,
   RECOVERY_METRICS,
   REGION_COUNTS,
-  REGION_METRICS,
   RUN_METRICS,
   regionOf,
-  sampleCountOf,
 } from "./metrics.ts";
+import { distributionOf, REGION_METRICS, sampleCountOf } from "./region-metrics.ts";
 import type { Caveat, RegionMetrics } from "./region-schema.ts";
 import type { Measured, PhaseRow } from "./report.ts";
 import { timeAboveSubject } from "./time-above.ts";

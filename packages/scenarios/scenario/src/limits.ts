@@ -193,18 +193,6 @@ export const SCHEDULING_ESTIMATE_MARGIN = 1.5;
  */
 export const BUSY_WAKE_DELAY_MS = 3;
 
-/**
- * The most flushes that a metric waits for. Each replica on its path may first have to finish the flush in flight: the voters do so at
- * the same time, and a region's relay and its sibling one after the other. Other durations, such as an election, count as the latter.
- */
-export const FLUSH_WAITS: Readonly<Record<string, number>> & { readonly other: number } = {
-  eventualReadMs: 0,
-  strongReadMs: 2,
-  writeMs: 2,
-  shipLagMs: 2,
-  other: 4,
-};
-
 export const LATE_REPLICA = {
   /** A replica gets a line in the chart of lag if it is behind its region's line by both of these. Closer lines look like one. */
   gapMsMin: 5,

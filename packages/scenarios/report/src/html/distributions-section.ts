@@ -4,7 +4,7 @@
 import { CdfChart, type CdfSeries, type Markup, markup, regionClass, ScrollArea } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
 import { rttMsOf } from "../links.ts";
-import { distributionOf, isMeasured, REGION_METRICS, type RegionMetric } from "../metrics.ts";
+import { distributionOf, isMeasured, REGION_METRICS, type RegionMetric } from "../region-metrics.ts";
 import type { RegionRow, Visibility } from "../region-schema.ts";
 import type { Report } from "../report.ts";
 import { coloredRegions } from "./colored-regions.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { distributionOf, isMeasured, REGION_METRICS } from "../metrics.ts";
+import { distributionOf, isMeasured, REGION_METRICS } from "../region-metrics.ts";
 import { leaveUnchecked, type Report } from "../report.ts";
 import { SAMPLE_REPORT } from "../testing/sample-report.ts";
 import { renderReportPage } from "./report-page.ts";

@@ -282,8 +282,8 @@ function resolveAlias(input: MetricInput | FigureInput<MetricInput>, context: z.
   return resolved;
 }
 
-/** Whether a metric is in ms: its name says so, unless its samples are counted. */
-export function isDuration(expectation: { readonly metric?: unknown; readonly percentile?: unknown }): boolean {
+/** Whether a metric is in ms: its name says so, unless its samples are counted. The input is not validated yet, and may have no row. */
+function isDuration(expectation: { readonly metric?: unknown; readonly percentile?: unknown }): boolean {
   return expectation.percentile !== "count" && /Ms(\.|$)/.test(String(expectation.metric));
 }
 

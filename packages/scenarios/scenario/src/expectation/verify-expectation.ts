@@ -8,6 +8,8 @@ import {
   formatTimeAbove,
   leaveUnchecked,
   type Measured,
+  type Metric,
+  metricOf,
   PERCENTILES,
   type Percentile,
   percentText,
@@ -15,8 +17,8 @@ import {
   type Scheduling,
   timeAboveSubject,
 } from "@kvorum/report";
-import { FLUSH_WAITS, SCHEDULING_ESTIMATE_MARGIN } from "../limits.ts";
-import { type Expectation, isDuration } from "./expectation-schema.ts";
+import { SCHEDULING_ESTIMATE_MARGIN } from "../limits.ts";
+import type { Expectation } from "./expectation-schema.ts";
 import { findExpected } from "./find-expected.ts";
 import { timeAboveRowOf } from "./time-above-queries.ts";
 
@@ -170,10 +172,11 @@ function mayPassByDelay(
     return row?.timeToVisibleMs?.p50 === 0 && bounds.some(({ holds }) => !holds(0));
   }
   const percentile = PERCENTILES.find((it) => "percentile" in expectation && it === expectation.percentile);
-  if (!FROM_ACKNOWLEDGEMENT.includes(expectation.metric) || percentile === undefined) {
+  const metric = metricOf(expectation);
+  if (metric.whenSlower !== "grows-or-shrinks" || percentile === undefined) {
     return false;
   }
-  const estimatedMs = scheduling === null ? 0 : addedMsOf(scheduling, expectation.metric, percentile);
+  const estimatedMs = scheduling === null ? 0 : addedMsOf(scheduling, metric, percentile);
   // The estimate does not cover queues, which a local read shows. A result of 0 was cut off, by any amount.
   const hiddenMs =
     found === 0 ? Infinity : Math.max(SCHEDULING_ESTIMATE_MARGIN * estimatedMs, row?.eventualReadMs.p50 ?? 0);
@@ -187,19 +190,19 @@ function findMachineCause(
   metrics: CheckedMetrics,
 ): string | null {
   const { busy, scheduling, slowFlushMs } = metrics;
-  const { metric } = expectation;
+  const metric = metricOf(expectation);
   const excess = found - limit;
-  if (!isDuration(expectation)) {
-    const isWorse = metric === "visibleShare" ? excess < 0 : excess > 0;
+  if (metric.unit !== "ms") {
+    const isWorse = metric.whenSlower === "shrinks" ? excess < 0 : excess > 0;
     // A delay cannot be converted into a count. An exact count is a guarantee, which must hold at any speed.
     const reason = slowFlushMs && isWorse && limit > 0 ? DISK_REASON : busy;
-    return COUNTS_OF_DELAYS.includes(metric) && expectation.equals === undefined ? reason : null;
+    return metric.whenSlower !== "stays" && expectation.equals === undefined ? reason : null;
   }
-  const named = "percentile" in expectation ? expectation.percentile : metric.split(".").at(-1);
+  const named = "percentile" in expectation ? expectation.percentile : expectation.metric.split(".").at(-1);
   // A duration without a percentile is the worst case of the run.
   const percentile = PERCENTILES.find((it) => it === named) ?? "max";
   const delayMs = scheduling === null ? 0 : SCHEDULING_ESTIMATE_MARGIN * addedMsOf(scheduling, metric, percentile);
-  if (Math.abs(excess) < delayMs && (excess >= 0 || FROM_ACKNOWLEDGEMENT.includes(metric))) {
+  if (Math.abs(excess) < delayMs && (excess >= 0 || metric.whenSlower === "grows-or-shrinks")) {
     return DELAY_REASON;
   }
   const isWithinReach = excess >= 0 && excess < delayMs + diskDelayMs(metric, percentile, metrics);
@@ -207,29 +210,19 @@ function findMachineCause(
 }
 
 /** The most that a slow drive adds. Flushes beyond the p99 do not count, because one may span a pause of its node. */
-function diskDelayMs(metric: string, percentile: Percentile, { slowFlushMs }: CheckedMetrics): number {
+function diskDelayMs({ flushWaits }: Metric, percentile: Percentile, { slowFlushMs }: CheckedMetrics): number {
   const flushMs = slowFlushMs ? Math.min(slowFlushMs[percentile] ?? 0, slowFlushMs.p99) : 0;
-  return (FLUSH_WAITS[metric] ?? FLUSH_WAITS.other) * flushMs;
+  return flushWaits * flushMs;
 }
 
 /** What the links alone take, which no faster disk would shorten; 0 if that is unknown. */
 function networkMsOf(expectation: Expectation, { report, rttMs }: CheckedMetrics): number {
   const region = "region" in expectation ? expectation.region : undefined;
-  const roundTrips = ROUND_TRIPS_MIN[expectation.metric];
-  return region === undefined || roundTrips === undefined || report.failovers.length > 0
+  const { roundTripsMin } = metricOf(expectation);
+  return region === undefined || roundTripsMin === 0 || report.failovers.length > 0
     ? 0
-    : roundTrips * rttMs(region, report.topology.primaryRegion);
+    : roundTripsMin * rttMs(region, report.topology.primaryRegion);
 }
-
-/** To the primary region. */
-const ROUND_TRIPS_MIN: Readonly<Record<string, number>> = {
-  shipLagMs: 0.5,
-  durableLagMs: 0.5,
-  replicationLagMs: 0.5,
-  strongReadMs: 1,
-  writeMs: 1,
-  transactionMs: 2,
-};
 
 const DELAY_REASON = "scheduling delay on this machine explains the miss (--on sim has none)";
 const DISK_REASON = "this machine's slow disk can explain the miss (--on sim does not use it)";
@@ -246,27 +239,13 @@ function countDoubtfulOutages(expectation: Expectation, metrics: CheckedMetrics)
   if (expectation.metric !== "outages.count" || scheduling === null) {
     return 0;
   }
+  const write = metricOf({ metric: "writeMs" });
   const explainedMs =
-    SCHEDULING_ESTIMATE_MARGIN * addedMsOf(scheduling, "writeMs", "max") + diskDelayMs("writeMs", "max", metrics);
+    SCHEDULING_ESTIMATE_MARGIN * addedMsOf(scheduling, write, "max") + diskDelayMs(write, "max", metrics);
   return report.outages
     .filter(({ fault }) => expectation.fault === undefined || fault === expectation.fault)
     .filter(({ electMs, rtoMs }) => electMs === null && rtoMs !== null && rtoMs < explainedMs).length;
 }
-
-/** Durations that start when a client gets an acknowledgement. They are the only ones that a delay can also shorten. */
-const FROM_ACKNOWLEDGEMENT: readonly string[] = ["timeToVisibleMs", "queueDeliveryMs", "watchMs"];
-
-/** Counts that change when everything is slower. */
-const COUNTS_OF_DELAYS: readonly string[] = [
-  "staleReads.stale",
-  "staleReads.percent",
-  "visibleShare",
-  "probesUnseen",
-  "rpoExposure.entries",
-  "rpoExposure.bytes",
-  "recovery.peakExposure.entries",
-  "recovery.peakExposure.bytes",
-];
 
 /** The unit of a bound, and how the metric is formatted. */
 interface Unit {
@@ -326,8 +305,8 @@ function nearBound({ near }: Expectation, factor: number): readonly Bound[] {
 }
 
 function unitOf(expectation: Expectation, metrics: CheckedMetrics): Unit {
-  if (!isDuration(expectation)) {
-    return { factor: 1, format: formatOfCount(expectation.metric) };
+  if (metricOf(expectation).unit !== "ms") {
+    return { factor: 1, format: formatOfCount(metricOf(expectation)) };
   }
   if (!("timesRttTo" in expectation) || expectation.timesRttTo === undefined) {
     return { factor: 1, format: expectation.metric === "timeAboveMs" ? formatTimeAbove : formatMs };
@@ -339,20 +318,19 @@ function unitOf(expectation: Expectation, metrics: CheckedMetrics): Unit {
   };
 }
 
-/** A metric's name gives its unit. */
-function formatOfCount(metric: string): Unit["format"] {
-  if (/percent$/i.test(metric)) {
+function formatOfCount({ unit, size }: Metric): Unit["format"] {
+  if (unit === "percent") {
     return percentText;
   }
-  if (/bytes(PerSecond)?$/.test(metric)) {
-    return (found) => `${formatBytes(found)}${metric.endsWith("PerSecond") ? "/s" : ""}`;
+  if (size !== undefined) {
+    return (found) => `${formatBytes(found)}${size === "bytesPerSecond" ? "/s" : ""}`;
   }
   return (found) => found.toLocaleString("en-US", found < 0.1 ? { maximumSignificantDigits: 2 } : {});
 }
 
 /** The suffix after the bounds. */
 function unitTextOf(expectation: Expectation): string {
-  if (!isDuration(expectation) || (expectation.metric === "timeAboveMs" && expectation.near === undefined)) {
+  if (metricOf(expectation).unit !== "ms" || (expectation.metric === "timeAboveMs" && expectation.near === undefined)) {
     return "";
   }
   const isRelative = "timesRttTo" in expectation && expectation.timesRttTo !== undefined;

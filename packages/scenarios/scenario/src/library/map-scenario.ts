@@ -1,5 +1,7 @@
 // Rewrites a built-in scenario for other regions, by their roles. The files and their format know nothing of roles.
+
 import { mustExist } from "@kvorum/base";
+import { metricOf } from "@kvorum/report";
 import { mustFindPreset, replicationDelayMsOf, type Topology, votersOf } from "@kvorum/wan";
 import { lagScenarioOf } from "./lag-scenario.ts";
 import { type MappedBounds, mapBounds } from "./map-bounds.ts";
@@ -36,9 +38,6 @@ export interface MappedScenario {
 const { nearest: NEAREST, farthest: FARTHEST } = DEPLOY_ROLES;
 /** A majority of three remains without one. */
 const VOTERS_WITH_SPARE_MIN = 3;
-/** The metrics that depend on when a region applies a write. */
-const DELAYED_METRIC =
-  /^(replicationLagMs|timeToVisibleMs|timeAboveMs|catchUpMs|recovery\.peakLagMs|sessionReadMs|boundedReadMs|staleReads\..*)$/;
 const LAG_SCENARIO = "replication-lag";
 
 /** Why the scenario cannot work on the topology; null if it can. */
@@ -149,8 +148,11 @@ function mapExpectation(
   return mapBounds(expectation, target, written.timeline?.find(({ fault }) => fault?.kind === "failover")?.fault?.to);
 }
 
-function isOfDelayedRegion({ metric, region = "" }: WrittenExpectation, topology: Topology): boolean {
-  return DELAYED_METRIC.test(metric) && replicationDelayMsOf(topology, renameRegions(region, rolesOf(topology))) > 0;
+function isOfDelayedRegion(expectation: WrittenExpectation, topology: Topology): boolean {
+  const { region = "" } = expectation;
+  return (
+    metricOf(expectation).followsDelay && replicationDelayMsOf(topology, renameRegions(region, rolesOf(topology))) > 0
+  );
 }
 
 /** With one replica region, it takes the role that the faults affect. The other role was there for comparison, and is dropped. */

@@ -2,6 +2,7 @@
 
 export interface WrittenExpectation {
   readonly metric: string;
+  readonly of?: string;
   readonly region?: string;
   readonly phase?: string;
   readonly percentile?: string;

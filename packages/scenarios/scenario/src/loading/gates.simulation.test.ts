@@ -87,6 +87,7 @@ test.for([
     ),
     ...["staleReads.percent", "catchUpMs", "rpoExposure.ageMs"].map((metric) => ({ metric, region: ASIA })),
     { metric: "rpoExposure.ageMs", region: US },
+    ...[US, ASIA].map((region) => ({ metric: "timeAboveMs", of: "replicationLagMs", region, threshold: "1s" })),
     { metric: "certificate.commits" },
   ].map((it) => ({ ...it, below: 99 }));
   const workloads = [{ ...workload, clientRegion: ASIA, ratePerSecond: 10 }];

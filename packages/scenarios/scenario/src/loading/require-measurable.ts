@@ -1,7 +1,7 @@
 // Refuses an expectation for which no run of its scenario can have a result. What a script's own code may do counts as possible.
 import { formatList, KvorumError } from "@kvorum/base";
 import { OPERATION_KINDS, type OperationKind } from "@kvorum/measurements";
-import { RECOVERY_METRICS } from "@kvorum/report";
+import { metricOf } from "@kvorum/report";
 import type { Topology } from "@kvorum/wan";
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { regionsOfWorkload } from "../schema/scenario-regions.ts";
@@ -17,8 +17,6 @@ interface RunningCluster {
   readonly learnerRegions: readonly string[];
 }
 
-const OF_LEARNERS = /^(?:(?:replication|ship|durable)LagMs|rpoExposure\.)/;
-const OF_EVENTUAL_READS = /^staleReads\.(?:stale|percent|stalenessMs)$/;
 const READS = Object.values(READ_KIND);
 /** What a workload of each kind can measure with some of its settings. */
 const OPERATIONS: Readonly<Record<Exclude<Workload["kind"], "kv">, readonly OperationKind[]>> = {
@@ -64,10 +62,11 @@ function findReplicaObstacle(
   loaded: LoadedScenario,
   cluster?: RunningCluster,
 ): string | null {
-  if (!(OF_LEARNERS.test(expectation.metric) && "region" in expectation && expectation.region !== undefined)) {
+  const { measuredBy, endsAt } = metricOf(expectation);
+  if (!(measuredBy === "replicas" && "region" in expectation && expectation.region !== undefined)) {
     return null;
   }
-  const { region, metric } = expectation;
+  const { region } = expectation;
   const { timeline, workloads, probes } = loaded.scenario;
   const { regions, primaryRegion } = (cluster ?? loaded).topology;
   const all: readonly string[] = regions.map((it) => it.region);
@@ -86,9 +85,7 @@ function findReplicaObstacle(
     timeline.length > 0 ||
     Object.values(probes).some((probe) => probe !== undefined) ||
     workloads.flatMap(operationsOf).some((kind) => kind === "write" || kind === "transaction");
-  return mayCommit || !metric.endsWith("LagMs")
-    ? null
-    : `nothing writes; the workloads measure only ${metricsText(workloads)}`;
+  return mayCommit || endsAt === null ? null : `nothing writes; the workloads measure only ${metricsText(workloads)}`;
 }
 
 function findClientObstacle(expectation: Expectation, { scenario, topology, play }: LoadedScenario): string | null {
@@ -98,7 +95,8 @@ function findClientObstacle(expectation: Expectation, { scenario, topology, play
   // A count of zero is a result. A script's cron jobs and queue handlers may run in the primary region.
   const isCount = "percentile" in expectation && expectation.percentile === "count";
   const mayHaveJobs = play !== null && (region === topology.primaryRegion || scenario.application !== undefined);
-  if (region === undefined || isCount || mayHaveJobs || (kind === undefined && !OF_EVENTUAL_READS.test(metric))) {
+  const needsClients = kind !== undefined || metricOf(expectation).measuredBy === "eventual-reads";
+  if (region === undefined || isCount || mayHaveJobs || !needsClients) {
     return null;
   }
   const regionsOf = (workload: Workload): readonly string[] => regionsOfWorkload(workload).map(({ name }) => name);
@@ -112,11 +110,12 @@ function findClientObstacle(expectation: Expectation, { scenario, topology, play
     : `the workloads in ${region} measure only ${metricsText(own)}`;
 }
 
-function findFaultObstacle({ metric }: Expectation, { scenario }: LoadedScenario): string | null {
-  if (Object.hasOwn(RECOVERY_METRICS, metric) && scenario.timeline.length === 0) {
+function findFaultObstacle(expectation: Expectation, { scenario }: LoadedScenario): string | null {
+  const { measuredBy } = metricOf(expectation);
+  if (measuredBy === "faults" && scenario.timeline.length === 0) {
     return "the timeline has no fault; add one, or use replicationLagMs";
   }
-  return metric.startsWith("certificate.") && metric !== "certificate.count" && !hasForcedFailover(scenario)
+  return measuredBy === "forced-failovers" && !hasForcedFailover(scenario)
     ? "the timeline has no forced failover; add one, or use durability.lost"
     : null;
 }

@@ -1,6 +1,6 @@
 // Which results of a run depend on the offset between two clocks, and by how much they can be off.
 import { formatList, formatMs } from "@kvorum/base";
-import type { Measured } from "@kvorum/report";
+import type { Measured, Metric } from "@kvorum/report";
 import { NOTABLE_CLOCK_ERROR } from "../limits.ts";
 import type { ReplicaRecord } from "./replica-record.ts";
 
@@ -10,10 +10,6 @@ export interface ClockError {
   readonly betweenNodesMs: number;
 }
 
-/** The durations that begin at the runner and end at a node, or the reverse. */
-const RUNNER_TO_NODE = /^(outages\.(detect|firstCommit)|catchUp|certificate\.oldestAge)Ms$/;
-const NODE_TO_NODE = /(Lag|\.staleness|Exposure\.age|\.elect)Ms\b/;
-
 export function clockErrorOf(replicas: readonly ReplicaRecord[]): ClockError {
   const [largestMs = 0, secondMs = 0] = replicas.map(({ clockErrorMs }) => clockErrorMs).sort((a, b) => b - a);
   return {
@@ -22,11 +18,8 @@ export function clockErrorOf(replicas: readonly ReplicaRecord[]): ClockError {
   };
 }
 
-export function clockErrorMsOf(metric: string, { toRunnerMs, betweenNodesMs }: ClockError): number {
-  if (RUNNER_TO_NODE.test(metric)) {
-    return toRunnerMs;
-  }
-  return NODE_TO_NODE.test(metric) ? betweenNodesMs : 0;
+export function clockErrorMsOf({ clocks }: Metric, { toRunnerMs, betweenNodesMs }: ClockError): number {
+  return { one: 0, "runner-and-node": toRunnerMs, "two-nodes": betweenNodesMs }[clocks];
 }
 
 /** Empty unless the error is notable beside one of the results. */

@@ -2,7 +2,7 @@
 // the replicas behind a miss for its check, and their lag over time for the chart.
 
 import { formatList, formatMs } from "@kvorum/base";
-import { type FaultRow, faultText, type Measured, type Report, type Series } from "@kvorum/report";
+import { type FaultRow, faultText, type Measured, metricOf, type Report, type Series } from "@kvorum/report";
 import { replicationDelayMsOf } from "@kvorum/wan";
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { timeAboveRowOf } from "../expectation/time-above-queries.ts";
@@ -20,15 +20,6 @@ interface Run {
   readonly report: Measured;
   readonly conditions: Report["conditions"];
 }
-
-/** The step at which each metric of lag ends. */
-const STEPS: Readonly<Record<string, "received" | "flushed" | "applied">> = {
-  shipLagMs: "received",
-  durableLagMs: "flushed",
-  replicationLagMs: "applied",
-  "recovery.peakLagMs": "applied",
-  catchUpMs: "applied",
-};
 
 /** The lag of each replica that its region's line would hide, in the buckets of that line. */
 export function lateReplicaSeriesOf(
@@ -60,12 +51,8 @@ export function lateReplicaSeriesOf(
 /** Null unless the expectation is about lag, and some entries exceeded its upper bound `limit`. */
 export function describeLateReplicas(expectation: Expectation, limit: number, run: Run): string | null {
   const { history, replicas, originAtMs, endMs } = run.record;
-  const kind = STEPS["of" in expectation ? expectation.of : expectation.metric];
-  if (
-    kind === undefined ||
-    !("region" in expectation) ||
-    ("percentile" in expectation && expectation.percentile === "count")
-  ) {
+  const { endsAt: kind, followsDelay, unit } = metricOf(expectation);
+  if (kind === null || !("region" in expectation) || unit !== "ms") {
     return null;
   }
   const limitMs =
@@ -92,7 +79,7 @@ export function describeLateReplicas(expectation: Expectation, limit: number, ru
   const namesOf = (some: typeof own): string => formatList(some.map(({ replica }) => replica.datacenter));
   const timely = own.filter(({ late }) => late.length === 0);
   const delayMs =
-    kind === "applied" && expectation.metric !== "catchUpMs"
+    followsDelay && expectation.metric !== "catchUpMs"
       ? replicationDelayMsOf(run.report.topology, expectation.region ?? "")
       : 0;
   const isCertain = named.every(({ late }) => late.some(({ lowMs }) => lowMs >= limitMs));

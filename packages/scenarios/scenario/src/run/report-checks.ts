@@ -1,7 +1,7 @@
 // The checks of a report: its scenario's expectations, and what every run must satisfy.
 
 import { formatCount, formatList } from "@kvorum/base";
-import { type Check, findResult, leaveUnchecked, type Measured, requireExamined } from "@kvorum/report";
+import { type Check, findResult, leaveUnchecked, type Measured, metricOf, requireExamined } from "@kvorum/report";
 import { datacentersOf, type Topology } from "@kvorum/wan";
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { type CheckedMetrics, verifyExpectation } from "../expectation/verify-expectation.ts";
@@ -26,7 +26,7 @@ export function expectationCheck(
     busy: findings.busy,
     scheduling: schedulingFor(expectation, findings),
     slowFlushMs: hasSlowedDisk(expectation, findings) ? null : findings.slowFlushMs,
-    clockErrorMs: clockErrorMsOf(expectation.metric, clockErrorOf(findings.record.replicas)),
+    clockErrorMs: clockErrorMsOf(metricOf(expectation), clockErrorOf(findings.record.replicas)),
     // The journals of a sampled run cover only its simulated part.
     explainExcess: (limit) =>
       metrics.report.uncertainty ? null : describeLateReplicas(expectation, limit, { ...findings, ...metrics }),

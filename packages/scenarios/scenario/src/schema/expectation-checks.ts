@@ -1,7 +1,7 @@
 // Validates an expectation's references: its phase, clients in its region, its workload and count, its fault, its
 // probe.
 
-import { FUNCTION_COUNTS, REGION_COUNTS, REGION_METRICS, type RegionMetric } from "@kvorum/report";
+import { FUNCTION_COUNTS, metricOf } from "@kvorum/report";
 import type { Expectation, TimeAboveExpectation } from "../expectation/expectation-schema.ts";
 import { WORKLOAD_KINDS } from "../workload/workload-schema.ts";
 import {
@@ -32,7 +32,7 @@ export function checkExpectation(
   if (
     "region" in expectation &&
     expectation.region !== undefined &&
-    measuredByOf(expectation) === "clients" &&
+    ["clients", "eventual-reads"].includes(metricOf(expectation).measuredBy) &&
     !isPlayed
   ) {
     const regions = clientRegionsOf(scenario);
@@ -72,7 +72,7 @@ function checkMetric(
   if (metric === "function.lost" && expectation.phase !== undefined) {
     reportProblem(["phase"], `${metric} applies to the whole run: writes are looked up once, at its end`);
   }
-  if (measuredByOf(expectation) === "probe" && probes.timeToVisible === undefined && !isPlayed) {
+  if (metricOf(expectation).measuredBy === "probe" && probes.timeToVisible === undefined && !isPlayed) {
     reportProblem([], `${metric} needs probes.timeToVisible`);
   }
   if (metric.startsWith("outages.") && probes.availability === undefined) {
@@ -149,20 +149,6 @@ function requireNamed(
   reportProblem: ReportProblem,
 ): void {
   requireOneOf(names, wanted, (message) => reportProblem([field], message));
-}
-
-/** Undefined if it is not per client region. Replication lag needs no clients in the region; client metrics do. */
-function measuredByOf(expectation: Expectation): RegionMetric["measuredBy"] | undefined {
-  const { metric } = expectation;
-  if (metric === "timeAboveMs") {
-    return expectation.of === "replicationLagMs" ? "replicas" : "clients";
-  }
-  if (metric === "visibleShare" || metric === "probesUnseen") {
-    return "probe";
-  }
-  return metric === "operations.errors" || Object.hasOwn(REGION_COUNTS, metric)
-    ? "clients"
-    : REGION_METRICS.find(({ name }) => name === metric)?.measuredBy;
 }
 
 function clientRegionsOf({ workloads }: ScenarioFields): readonly string[] {

@@ -1,7 +1,7 @@
 // Validates a scenario's regions and places against its topology, which the file alone does not allow.
 import { KvorumError } from "@kvorum/base";
 import type { PlannedFault } from "@kvorum/cluster";
-import { RECOVERY_METRICS } from "@kvorum/report";
+import { metricOf } from "@kvorum/report";
 import {
   type ConfigProblem,
   clientRegionHint,
@@ -111,9 +111,7 @@ function serverRegionsIn({ timeline, expectations }: Scenario): readonly Named[]
 }
 
 function isOfReplicas(expectation: Expectation): boolean {
-  return "of" in expectation
-    ? expectation.of === "replicationLagMs"
-    : Object.hasOwn(RECOVERY_METRICS, expectation.metric);
+  return metricOf(expectation).measuredBy === ("of" in expectation ? "replicas" : "faults");
 }
 
 function linkEndsIn({ expectations }: Scenario): readonly Named[] {
