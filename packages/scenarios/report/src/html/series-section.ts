@@ -16,6 +16,7 @@ import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import { medianOf } from "@kvorum/measurements";
 import { episodesOf } from "../episodes.ts";
 import { SAMPLE_MS_LIVE, SAMPLE_MS_SIM } from "../limits.ts";
+import { regionOf } from "../metrics.ts";
 import { dateTicksOf, momentText } from "../moments.ts";
 import type { Report } from "../report.ts";
 import type { ClientPoint, ExposurePoint, ReplicaPoint } from "../series-schema.ts";
@@ -246,16 +247,24 @@ function exposureCharts(report: Report): readonly Chart[] {
       gapMs: Math.max(bucketMs, EXPOSURE_GAP_SAMPLES * (report.mode === "live" ? SAMPLE_MS_LIVE : SAMPLE_MS_SIM)),
       points: points.map((point) => [point.atMs, pointValue(point)] as const),
     }));
-  const lateReplicas = (report.series.lateReplicas ?? []).map(
-    ({ datacenter, points }): TimeSeries => ({
-      label: datacenter,
-      // The solid line is the region's.
-      className: datacenterClass(coloredRegions(report), datacenter, { skippedStyles: 1 }),
-      path: null,
-      gapMs: bucketMs,
-      points: points.map(({ atMs, lagMs }) => [atMs, lagMs] as const),
-    }),
-  );
+  const delayed = delayedLinesOf(report);
+  const lateReplicas = (report.series.lateReplicas ?? [])
+    .filter(({ datacenter }) => !delayed.some(({ covered }) => covered.includes(datacenter)))
+    .map(
+      ({ datacenter, points }): TimeSeries => ({
+        label: datacenter,
+        // The solid line is the region's.
+        className: datacenterClass(coloredRegions(report), datacenter, { skippedStyles: 1 }),
+        path: null,
+        gapMs: bucketMs,
+        points: points.map(({ atMs, lagMs }) => [atMs, lagMs] as const),
+      }),
+    );
+  const regionLines = seriesOf(({ ageMs }) => ageMs).map((series) => ({
+    ...series,
+    points: delayed.find(({ region }) => region === series.label)?.points ?? series.points,
+  }));
+  const delayNote = delayed.length === 0 ? "" : " In a delayed region, it is the oldest commit that is not applied.";
   const replicasNote =
     lateReplicas.length === 0
       ? ""
@@ -273,10 +282,10 @@ function exposureCharts(report: Report): readonly Chart[] {
     },
     {
       heading: LAG,
-      note: `age of the oldest commit that is not on disk there, the maximum of every ${formatMs(bucketMs)}. Without writes, there is no line.${replicasNote}`,
+      note: `age of the oldest commit that is not on disk there, the maximum of every ${formatMs(bucketMs)}.${delayNote} Without writes, there is no line.${replicasNote}`,
       unit: "ms",
       scale: "linear",
-      series: [...seriesOf(({ ageMs }) => ageMs), ...lateReplicas].map((series) => ({
+      series: [...regionLines, ...lateReplicas].map((series) => ({
         ...series,
         path: null,
         gapMs: Math.max(series.gapMs ?? 0, LAG_GAP_MS_MIN),
@@ -284,6 +293,36 @@ function exposureCharts(report: Report): readonly Chart[] {
       })),
     },
   ];
+}
+
+/** A replica's line looks like its region's unless it exceeds that by this factor. */
+const DISTINCT_LINE_FACTOR_MIN = 1.1;
+
+interface DelayedLine extends Pick<TimeSeries, "points"> {
+  readonly region: string;
+  /** The datacenters that need no line of their own. */
+  readonly covered: readonly string[];
+}
+
+/**
+ * A delayed region flushes a commit at once, so its exposure says nothing about its lag. Its line is that of its most advanced replica.
+ * If one of its replicas has no series, that one kept up with the exposure.
+ */
+function delayedLinesOf({ topology, series }: Report): readonly DelayedLine[] {
+  return topology.regions.flatMap(({ region, datacenters, replicationDelayMs }) => {
+    const own = (series.lateReplicas ?? []).filter((it) => regionOf(topology, it.datacenter) === region);
+    if (!replicationDelayMs || own.length < datacenters.length) {
+      return [];
+    }
+    const points = (own[0]?.points ?? []).map(({ atMs }, i) => {
+      const knownMs = own.flatMap((it) => it.points[i]?.lagMs ?? []);
+      return [atMs, knownMs.length === 0 ? null : Math.min(...knownMs)] as const;
+    });
+    const covered = own.filter((it) =>
+      it.points.every(({ lagMs }, i) => (lagMs ?? 0) <= DISTINCT_LINE_FACTOR_MIN * (points[i]?.[1] ?? 0)),
+    );
+    return { region, points, covered: covered.map(({ datacenter }) => datacenter) };
+  });
 }
 
 /**

@@ -1,5 +1,5 @@
 // Reports of runs with a delayed region. The expected values follow from the delay and the timeline alone.
-import type { Report } from "@kvorum/report";
+import { type Report, renderReportPage } from "@kvorum/report";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology, type TopologyInput } from "@kvorum/wan";
 import { expect, test } from "vitest";
@@ -60,6 +60,24 @@ test("a partition that outlasts the delay is an episode that ends, and is not bl
   expect(report.checks[1]?.detail).toMatch(/at b during the partition/);
   expect(report.backlogs).toMatchObject([{ fromMs: expect.closeTo(5_000, -3), toMs: expect.closeTo(9_400, -3) }]);
   expect(answerText(report)).toContain("Mumbai fell behind");
+});
+
+test("the chart of lag draws the region at its delay", async () => {
+  const page = renderReportPage(await runText(LOAD, topologyOf(2_000)));
+  const chart = /<figure>.*?<\/figure>/s.exec(page)?.[0] ?? "";
+  const lines = [...chart.matchAll(/<th scope="row">([^<]*)<\/th>(?:<td>[^<]*<\/td>){2}<td>(\d+) ms/g)];
+  expect(chart).toContain("Lag by region");
+  expect(lines.map(([, label, maxMs]) => [label, Number(maxMs)])).toEqual([["ap-south-1", expect.closeTo(2_000, -1)]]);
+});
+
+test("the exposure of a fault does not count for one that ended less than the delay before", async () => {
+  const timeline = `timeline:
+  - { at: 2s, fault: { kind: partition, a: ap-south-1 }, for: 500ms }
+  - { at: 6s, fault: { kind: partition, a: ap-south-1 }, for: 5s }`;
+  const { recoveries = [] } = await runText(LOAD + timeline, topologyOf(15_000));
+  const [first, second] = recoveries.filter(({ region }) => region === "ap-south-1");
+  expect(first?.peakExposure?.ageMs).toBeLessThan(2_000);
+  expect(second?.peakExposure?.ageMs).toBeGreaterThan(5_000);
 });
 
 test("a failover to the delayed region does not set it back", async () => {
