@@ -2,7 +2,7 @@
 
 /** Poll interval of `status --watch`: enough writes for a percentile, and slow enough to read. */
 export const STATUS_WATCH_INTERVAL_MS = 1_000;
-/** How long an audit report waits for the last verdicts: longer than replication to a distant region. */
+/** How long an audit report waits for the last verdicts: longer than replication to a distant region. Deliberate delays add to it. */
 export const AUDIT_VERDICTS_MS_MAX = 5_000;
 /** Poll interval during that wait. */
 export const AUDIT_POLL_INTERVAL_MS = 100;

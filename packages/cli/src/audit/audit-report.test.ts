@@ -65,6 +65,7 @@ class FakeNode implements AuditCalls {
 
 function connectionsTo(nodes: Readonly<Record<string, FakeNode>>): AuditConnections {
   return {
+    statuses: async () => [],
     of: (datacenter) => nodes[datacenter] ?? new FakeNode(),
     askAll: (question) =>
       Promise.all(
@@ -116,6 +117,21 @@ test("takeAudit: waits for reads served before the call, but not for later ones"
   const node = new FakeNode({ openForMs: 500 }, { openForMs: 30 });
   const { waiting } = await takeAudit(connectionsTo({ "north-a": node }), SIGNAL);
   expect([waiting, node.answers.length]).toEqual([[], 1]);
+});
+
+test("takeAudit: the timeout allows for the delay and the adversary of the nodes that have unchecked reads", async () => {
+  const status = (name: string, replicationDelayMs: number) => ({
+    datacenter: parseDatacenterId(name),
+    replicationDelayMs,
+    adversaryBoundMs: 2_000,
+  });
+  const connections = {
+    ...connectionsTo({ any: new FakeNode({ openForMs: 500 }, {}) }),
+    statuses: async () => [status("any", 15_000), status("unread", 600_000)],
+  };
+  const timeoutsMs: number[] = [];
+  await takeAudit(connections, SIGNAL, (timeoutMs) => timeoutsMs.push(timeoutMs));
+  expect(timeoutsMs).toEqual([22_000]);
 });
 
 test("takeAudit: a restarted node resumes the audit, and is reported until the audit ends", async () => {

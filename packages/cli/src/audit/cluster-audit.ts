@@ -3,7 +3,8 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { Answered } from "@kvorum/launchers";
-import type { AdminConnection, AuditPlan, NodeAudit } from "@kvorum/protocol";
+import type { AdminConnection, AuditPlan, NodeAudit, NodeStatus } from "@kvorum/protocol";
+import { allowForDelay } from "@kvorum/wan";
 import {
   AUDIT_EXAMPLES_DEFAULT,
   AUDIT_LATE_START_MS,
@@ -17,6 +18,7 @@ export type AuditCalls = Pick<AdminConnection, "startAudit" | "stopAudit" | "tak
 export interface AuditConnections {
   of(datacenter: DatacenterId): Pick<AuditCalls, "startAudit">;
   askAll<Answer>(call: (node: AuditCalls) => Promise<Answer>): Promise<readonly Answered<Answer>[]>;
+  statuses(): Promise<readonly Pick<NodeStatus, "datacenter" | "replicationDelayMs" | "adversaryBoundMs">[]>;
 }
 
 /** The nodes' results for the most recent audit. */
@@ -59,20 +61,39 @@ export async function stopAudit(connections: AuditConnections): Promise<AuditOrd
 }
 
 /**
- * Waits up to AUDIT_VERDICTS_MS_MAX until every read served before the call has a verdict.
+ * Waits until every read served before the call has a verdict, for up to AUDIT_VERDICTS_MS_MAX more than a node holds writes back.
+ * @param onLongWait is told the timeout if it is longer than that
  * @throws KvorumError invalid_argument — no audit was started. unreachable — no node responds
  */
-export async function takeAudit(connections: AuditConnections, signal: AbortSignal): Promise<ClusterAudit> {
+export async function takeAudit(
+  connections: AuditConnections,
+  signal: AbortSignal,
+  onLongWait?: (timeoutMs: number) => void,
+): Promise<ClusterAudit> {
   const askedAtMs = performance.now();
+  let timeoutMs: number | undefined;
   for (;;) {
     const waitedMs = performance.now() - askedAtMs;
     const found = await mustFindAudit(connections, waitedMs);
-    if (found.waiting.length === 0 || waitedMs >= AUDIT_VERDICTS_MS_MAX) {
+    if (found.waiting.length === 0 || waitedMs >= (timeoutMs ?? Infinity)) {
       await resumeAudit(connections, found);
       return found;
     }
+    if (timeoutMs === undefined) {
+      timeoutMs = await findVerdictTimeoutMs(connections, found.waiting);
+      if (timeoutMs > AUDIT_VERDICTS_MS_MAX) {
+        onLongWait?.(timeoutMs);
+      }
+    }
     await delay(AUDIT_POLL_INTERVAL_MS, undefined, { signal });
   }
+}
+
+/** A node checks a read only once it shows the writes that its delay or the adversary hid from that read. */
+async function findVerdictTimeoutMs(connections: AuditConnections, waiting: readonly DatacenterId[]): Promise<number> {
+  const statuses = (await connections.statuses()).filter(({ datacenter }) => waiting.includes(datacenter));
+  const adversaryMs = Math.max(0, ...statuses.map(({ adversaryBoundMs }) => adversaryBoundMs ?? 0));
+  return allowForDelay(AUDIT_VERDICTS_MS_MAX + adversaryMs, statuses);
 }
 
 async function mustFindAudit(connections: AuditConnections, waitedMs: number): Promise<ClusterAudit> {

@@ -1,9 +1,11 @@
 // The findings of `kvorum audit report`, filtered by its options.
 
+import { formatDuration } from "@kvorum/base";
 import { versionstampToHex } from "@kvorum/keyspace";
 import { type AuditedReads, type AuditFindings, type FoundExample, mergeAudits } from "@kvorum/measurements";
 import type { CommandReport } from "../frame/run-command.ts";
 import type { Paint } from "../output/paint.ts";
+import type { ProgressLine } from "../output/progress-line.ts";
 import { formatAudit } from "./audit-text.ts";
 import { type AuditConnections, type ClusterAudit, takeAudit } from "./cluster-audit.ts";
 
@@ -14,6 +16,7 @@ export interface ReportAuditOptions {
   readonly failOn?: "stale" | "violations";
   readonly paint: Paint;
   readonly signal: AbortSignal;
+  readonly progress?: ProgressLine;
 }
 
 const NO_READS_ADVICE = `Run the application after \`kvorum audit start\`. Strong, session and bounded reads are not audited.
@@ -22,9 +25,11 @@ Deno sends no consistency level over KV Connect: run a Deno program with \`kvoru
 
 export async function reportAudit(
   connections: AuditConnections,
-  { minAge, failOn, paint, signal }: ReportAuditOptions,
+  { minAge, failOn, paint, signal, progress }: ReportAuditOptions,
 ): Promise<CommandReport> {
-  const audit = await takeAudit(connections, signal);
+  const audit = await takeAudit(connections, signal, (timeoutMs) =>
+    progress?.show(`waiting up to ${formatDuration(timeoutMs)} for replicas that hold writes back on purpose`),
+  );
   const all = mergeAudits(audit.audits);
   const shown = olderThan(all, minAge);
   const document = auditDocument(audit, shown);

@@ -105,7 +105,7 @@ async function report(context: CliContext, options: ReportOptions, signal: Abort
   using connections = new ClusterConnections(mustFindCluster(context.directory, options.cluster));
   // Loads the histogram library on demand.
   const { reportAudit } = await import("../audit/report-audit.ts");
-  return await reportAudit(connections, { ...options, paint: context.paint, signal });
+  return await reportAudit(connections, { ...options, paint: context.paint, progress: context.progress, signal });
 }
 
 function silentText(silent: readonly string[]): string {
