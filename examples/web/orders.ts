@@ -1,4 +1,4 @@
-import { kv, stopping } from "./kv.ts";
+import { stopping } from "./kv.ts";
 import { withSession } from "./session.ts";
 
 const idOf = (request: Request): string => new URL(request.url).searchParams.get("id") ?? "";
@@ -21,13 +21,17 @@ export async function showOrder(request: Request): Promise<Response> {
 }
 
 /** GET /events?id=… */
-export function watchOrder(request: Request): Response {
+export async function watchOrder(request: Request): Promise<Response> {
+  const key = ["orders", idOf(request)];
   const signal = AbortSignal.any([request.signal, stopping.signal]);
-  const events = kv.watch([["orders", idOf(request)]], { signal }).pipeThrough(
-    new TransformStream({
-      transform: ([order], output) => output.enqueue(`data: ${JSON.stringify(order.value)}\n\n`),
-    }),
-  );
-  const headers = { "content-type": "text/event-stream", "cache-control": "no-cache, no-transform" };
-  return new Response(events.pipeThrough(new TextEncoderStream()), { headers });
+  return await withSession(request, async (session) => {
+    await session.get(key, { signal: request.signal }); // finds a lost bookmark before the response begins
+    const events = session.watch([key], { signal }).pipeThrough(
+      new TransformStream({
+        transform: ([order], output) => output.enqueue(`data: ${JSON.stringify(order.value)}\n\n`),
+      }),
+    );
+    const headers = { "content-type": "text/event-stream", "cache-control": "no-cache, no-transform" };
+    return new Response(events.pipeThrough(new TextEncoderStream()), { headers });
+  });
 }

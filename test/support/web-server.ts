@@ -66,8 +66,8 @@ export class WebServer implements AsyncDisposable {
   }
 
   /** The events of an order, as text. */
-  async watchOrder(id: string): Promise<ReadableStream<string>> {
-    const { body } = await fetch(`${this.url}/events?id=${id}`);
+  async watchOrder(id: string, cookie = ""): Promise<ReadableStream<string>> {
+    const { body } = await fetch(`${this.url}/events?id=${id}`, { headers: { cookie } });
     return (body ?? expect.unreachable()).pipeThrough(new TextDecoderStream());
   }
 

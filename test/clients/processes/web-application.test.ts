@@ -40,7 +40,7 @@ test("web example: a visitor reads their order in the other region, whatever els
   const show = (id: string, cookie: string) => fetch(`${europe.url}/orders?id=${id}`, { headers: { cookie } });
   const { id, cookie } = await america.placeOrder();
   expect((await show(id, `theme=dark; ${cookie}`)).status).toBe(200);
-  const events = await europe.watchOrder(id);
+  const events = await europe.watchOrder(id, cookie);
   for await (const text of events.values({ preventCancel: true })) {
     if (text.includes('data: "shipped"')) {
       break;
@@ -53,6 +53,26 @@ test("web example: a visitor reads their order in the other region, whatever els
   }
   expect(await Promise.all([america.terminate(), europe.terminate(), Array.fromAsync(events)])).toEqual([0, 0, []]);
   expect([...america.shipped, ...europe.shipped]).toEqual([id]);
+});
+
+test("web example: the event stream begins with the visitor's own order, also with a lost bookmark", async () => {
+  const start = (url: string) =>
+    WebServer.start([process.execPath, SERVER], workplace.directory, {
+      ...process.env,
+      KVORUM_KV_PATH: `${url}&database=events`,
+    });
+  await using america = await start(urls["us-east4"]);
+  await using europe = await start(urls["europe-west3"]);
+  const firstEvent = async (id: string, cookie: string) => {
+    for await (const text of await europe.watchOrder(id, cookie)) {
+      return text;
+    }
+    return "no event";
+  };
+  // The first request opens the client.
+  expect(await firstEvent("none", "bookmark=0%3A999999999")).toBe("data: null\n\n");
+  const { id, cookie } = await america.placeOrder();
+  expect(await firstEvent(id, cookie)).toMatch(/^data: "(placed|shipped)"/);
 });
 
 test("openKv: a client is in the region of its URL, or of its addresses if they are in one replica region", async () => {
