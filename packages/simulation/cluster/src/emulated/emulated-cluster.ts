@@ -6,7 +6,7 @@ import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import type { LostWrites } from "@kvorum/replica";
 import { findLeader } from "@kvorum/replica";
 import { Kv, type KvAudit, type KvConsistencyLevel } from "@kvorum/sdk";
-import { type LinkChange, longestDelayMsOf, resolveClientRegion, type Topology, type WanChange } from "@kvorum/wan";
+import { allowForDelay, type LinkChange, resolveClientRegion, type Topology, type WanChange } from "@kvorum/wan";
 import type { ClusterTime } from "../simulated/cluster-time.ts";
 import {
   type DatacenterStatus,
@@ -14,12 +14,12 @@ import {
   statusesOf,
   withTrueAges,
 } from "../simulated/datacenter-status.ts";
-import { START_MS_MAX } from "../simulated/limits.ts";
 import { conditionNotMet, type SimCluster } from "../simulated/sim-cluster.ts";
 import { slowDisksOf } from "../simulated/sim-datacenter.ts";
 import { UNTIL_MS_DEFAULT } from "../test-clock/limits.ts";
 import type { TestTime } from "../test-clock/test-time.ts";
 import { waitUntil } from "../test-clock/wait-until.ts";
+import { watchCatchUp } from "./watch-catch-up.ts";
 
 export interface ClientOptions {
   /** Default consistency level of reads. Default: strong. */
@@ -146,20 +146,22 @@ export class EmulatedCluster extends FaultCalls<void> {
   /**
    * Advances time until `isDone` returns true. An async condition is checked after every write, and otherwise at intervals that
    * grow to a tenth of the time waited.
-   * @throws KvorumError deadline_exceeded — not within `withinMs` (default: 60,000)
+   * @throws KvorumError deadline_exceeded — not within `withinMs` (default: 60,000, plus the longest delay of a region)
    * @throws whatever `isDone` throws
    */
-  async until(isDone: () => boolean | PromiseLike<boolean>, withinMs: number = UNTIL_MS_DEFAULT): Promise<void> {
-    if (!(await waitUntil(isDone, withinMs, { cluster: this.#cluster, testTime: this.testTime }))) {
-      throw conditionNotMet(withinMs);
+  async until(isDone: () => boolean | PromiseLike<boolean>, withinMs?: number): Promise<void> {
+    const timeoutMs = withinMs ?? allowForDelay(UNTIL_MS_DEFAULT, this.topology.regions);
+    if (!(await waitUntil(isDone, timeoutMs, { cluster: this.#cluster, testTime: this.testTime }))) {
+      throw conditionNotMet(timeoutMs);
     }
   }
 
   /**
-   * Advances time until every datacenter that is up, and whose replication is not paused, has all committed entries.
+   * Advances time until every datacenter that is up, and whose replication is not paused, has all committed entries. A delayed
+   * region has then applied them, and holds back new ones. Writes that are made during its delay are not waited for.
    */
   async caughtUp(): Promise<void> {
-    await this.until(() => this.#cluster.isCaughtUp, START_MS_MAX + longestDelayMsOf(this.topology));
+    await this.until(watchCatchUp(this.#cluster));
   }
 
   /** Stops replication to the region. It keeps serving its current state, including entries already in flight. */

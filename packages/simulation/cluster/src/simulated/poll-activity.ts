@@ -1,7 +1,7 @@
 // Decides whether virtual time should advance for a watch or a queue listener: only if the replicated state holds something
 // that it is about to receive. An idle one must not make time pass while the application awaits something else.
-import { compareBytes, createWallMs, type WallMs } from "@kvorum/base";
-import { isSameVersion, singleKeyRange, versionstampToHex } from "@kvorum/keyspace";
+import { bytesToHex, compareBytes, createWallMs, type DatacenterId, type WallMs } from "@kvorum/base";
+import { isSameVersion, partsOfVersionstamp, singleKeyRange, versionstampToHex } from "@kvorum/keyspace";
 import {
   type DeliveryId,
   dueTimers,
@@ -20,15 +20,20 @@ export class PollActivity {
   readonly #datacenters: readonly SimDatacenter[];
   /** Messages that a handler is processing, with the signal that stops its listener. */
   readonly #handled = new Map<string, AbortSignal | undefined>();
+  /** The log index of each key's last write. Null in a cluster without a delayed region. */
+  readonly #writtenAt: Map<string, number> | null;
 
-  constructor(datacenters: readonly SimDatacenter[]) {
+  constructor(datacenters: readonly SimDatacenter[], { hasDelay }: { readonly hasDelay: boolean }) {
     this.#datacenters = datacenters;
+    this.#writtenAt = hasDelay ? new Map() : null;
   }
 
-  demandOf(operation: Operation): Demand {
+  /** @param watchedAt the datacenter that last answered a watch of this client */
+  demandOf(operation: Operation, watchedAt: DatacenterId | undefined): Demand {
     // The first poll of a watch is answered at once.
     if (operation.kind === "watch" && operation.seen !== null) {
-      return (until) => this.#read((reader) => hasChange(reader, operation, until));
+      return (until) =>
+        this.#read((reader) => hasChange(reader, operation, until)) || this.#hasHeldWrite(operation, watchedAt);
     }
     if (operation.kind === "queue" && operation.step.kind === "take") {
       return (until) => this.#read((reader) => this.#hasMessage(reader, operation.database ?? "", until));
@@ -46,7 +51,21 @@ export class PollActivity {
       for (const delivery of outcome.deliveries) {
         this.#handled.set(nameOf(delivery), signal);
       }
+    } else if (this.#writtenAt !== null && operation.kind === "commit" && outcome.kind === "committed") {
+      const { database = "", mutations } = operation.write;
+      for (const { key } of mutations.filter(({ kind }) => kind !== "delete")) {
+        this.#writtenAt.set(keyNameOf(database, key), partsOfVersionstamp(outcome.versionstamp).index);
+      }
     }
+  }
+
+  /** The newest state shows no change of a key that was created and then deleted or expired. A delayed replica still delivers both. */
+  #hasHeldWrite({ keys, seen, database = "" }: WatchOperation, watchedAt: DatacenterId | undefined): boolean {
+    const appliedIndex =
+      this.#datacenters.find(({ id }) => id === watchedAt)?.replica?.briefStatus.appliedIndex ?? Infinity;
+    return keys.some(
+      (key, i) => seen?.[i] === null && (this.#writtenAt?.get(keyNameOf(database, key)) ?? 0) > appliedIndex,
+    );
   }
 
   /** A leased message that no handler has is in flight to a listener, or will be redelivered. */
@@ -84,6 +103,10 @@ function hasChange(reader: StateReader, { keys, seen, database = "" }: WatchOper
 
 function timersOf(reader: StateReader, database: string, until: WallMs): ReturnType<typeof dueTimers> {
   return dueTimers(reader, until, Number.MAX_SAFE_INTEGER).filter(({ databaseName }) => databaseName === database);
+}
+
+function keyNameOf(database: string, key: Uint8Array): string {
+  return `${bytesToHex(key)}/${database}`;
 }
 
 function nameOf({ versionstamp, position }: Pick<DeliveryId, "versionstamp" | "position">): string {
