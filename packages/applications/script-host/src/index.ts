@@ -2,7 +2,7 @@ export { ApplicationCopy } from "./application-copy.ts";
 export { BroadcastChannels } from "./broadcast-channels.ts";
 export { type Copy, scriptContext } from "./context.ts";
 export type { CronJobState } from "./cron-jobs.ts";
-export { type DescribedException, describeException } from "./describe-exception.ts";
+export { capturePlace, type DescribedException, describeException } from "./describe-exception.ts";
 export { REAL_WAITS_SHOWN_MAX } from "./limits.ts";
 export { loadFailure } from "./load-failure.ts";
 export { hasLoadedPackages, type ModuleLoader } from "./module-loader.ts";

@@ -91,6 +91,19 @@ export const missedCronJobSchema = z
   .readonly();
 export type MissedCronJob = z.output<typeof missedCronJobSchema>;
 
+/** The queue messages that one line of a script's code enqueued, and that were still waiting for one reason when the run ended. */
+export const waitingMessagesSchema = z
+  .strictObject({
+    /** `file:line`; null if the call's stack has none. */
+    place: z.string().nullable(),
+    reason: z.enum(["not_due", "not_delivered", "unfinished", "awaits_retry", "enqueued_late"]),
+    count: countOf,
+    /** From the end of the run until the last of them was due; null unless the reason is `not_due`. */
+    dueInMs: ms.nullable(),
+  })
+  .readonly();
+export type WaitingMessages = z.output<typeof waitingMessagesSchema>;
+
 /** A latency metric of a region, such as `writeMs`, without the calls of functions. Its `count` includes the failed operations. */
 export const otherOperationsSchema = z
   .strictObject({

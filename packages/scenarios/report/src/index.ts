@@ -13,6 +13,7 @@ export type {
   FunctionRow,
   MissedCronJob,
   OtherOperations,
+  WaitingMessages,
 } from "./function-schema.ts";
 export { regionMap } from "./html/map-section.ts";
 export { renderReportPage } from "./html/report-page.ts";

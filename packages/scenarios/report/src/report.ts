@@ -9,6 +9,7 @@ import {
   functionSchema,
   missedCronJobSchema,
   otherOperationsSchema,
+  waitingMessagesSchema,
 } from "./function-schema.ts";
 import { regionMetricsSchema, regionSchema, servingReplicaSchema } from "./region-schema.ts";
 import { seriesSchema } from "./series-schema.ts";
@@ -313,6 +314,8 @@ export const reportSchema = z
     jobs: z.array(functionSchema).readonly().optional(),
     /** Each is also among the `warnings`. Absent if there are none. */
     missedCronJobs: z.array(missedCronJobSchema).readonly().optional(),
+    /** Each is also among the `warnings`. Absent if there are none, and from the reports of earlier releases. */
+    waitingMessages: z.array(waitingMessagesSchema).readonly().optional(),
     /** Set beside `functions`, except by release 0.7, which counted each call of a function as an operation. */
     otherOperations: z.array(otherOperationsSchema).readonly().optional(),
     series: seriesSchema,

@@ -1,6 +1,6 @@
 // Checks an expectation against the results. A failure's message says by how much the bound was missed.
 
-import { formatBytes, formatCount, formatDuration, formatMs } from "@kvorum/base";
+import { counted, formatBytes, formatCount, formatDuration, formatMs, sumOf } from "@kvorum/base";
 import type { Distribution } from "@kvorum/measurements";
 import {
   addedMsOf,
@@ -18,6 +18,7 @@ import {
   timeAboveSubject,
 } from "@kvorum/report";
 import { SCHEDULING_ESTIMATE_MARGIN } from "../limits.ts";
+import { QUEUE_HANDLER } from "../schema/job-names.ts";
 import type { Expectation } from "./expectation-schema.ts";
 import { findExpected } from "./find-expected.ts";
 import { timeAboveRowOf } from "./time-above-queries.ts";
@@ -39,6 +40,8 @@ export interface CheckedMetrics {
   readonly explainExcess?: (limit: number) => string | null;
   /** What a metric may have been with the operations that a play omitted during stalls; undefined if it omitted none. */
   readonly findUnstalled?: (measured: number) => number | undefined;
+  /** The queue messages that were still waiting at the end, and may yet have failed. */
+  readonly undecidedMessages?: number;
 }
 
 /** The expectation as one readable line: region, metric and bounds. */
@@ -49,7 +52,8 @@ export function formatExpectation(expectation: Expectation): string {
 
 /**
  * One check per expectation. It fails if the metric was not measured, or if missing data or sampling could put it out of bounds. It is
- * inconclusive if this machine explains the miss, or if it may pass only because of scheduling delay, a clock's error or a stall.
+ * inconclusive if this machine explains the miss, or if it may pass only because of scheduling delay, a clock's error, a stall
+ * or waiting messages.
  */
 export function verifyExpectation(expectation: Expectation, metrics: CheckedMetrics): Check {
   const check = verifyMeasured(expectation, metrics);
@@ -154,11 +158,35 @@ function findDoubt(
   { found, bounds }: { readonly found: number; readonly bounds: readonly Bound[] },
   metrics: CheckedMetrics,
 ): string | null {
+  const failed = findFailedWithWaiting(expectation, metrics);
+  if (failed !== null && bounds.some(({ holds }) => !holds(failed))) {
+    return `${counted(metrics.undecidedMessages ?? 0, "queue message")} still waiting at the end could have failed`;
+  }
   const errorMs = metrics.clockErrorMs ?? 0;
   if (bounds.some(({ holds }) => errorMs > 0 && !(holds(Math.max(0, found - errorMs)) && holds(found + errorMs)))) {
     return `it is measured with two clocks, whose offset is known only to within ${formatMs(errorMs)}`;
   }
   return metrics.busy !== null && mayPassByDelay(expectation, { found, bounds }, metrics) ? metrics.busy : null;
+}
+
+/** The metric if every waiting message had failed; null if it is not about failed messages. A handler of any region could get them. */
+function findFailedWithWaiting(
+  expectation: Expectation,
+  { report, undecidedMessages = 0 }: CheckedMetrics,
+): number | null {
+  const isCount = expectation.metric === "function.failed";
+  if (
+    !(isCount || expectation.metric === "function.failedPercent") ||
+    expectation.workload !== QUEUE_HANDLER ||
+    undecidedMessages === 0
+  ) {
+    return null;
+  }
+  const rows = (report.jobs ?? []).filter(
+    ({ name, region }) => name === QUEUE_HANDLER && region === (expectation.region ?? region),
+  );
+  const failed = sumOf(rows, (row) => row.failed) + undecidedMessages;
+  return isCount ? failed : (100 * failed) / (failed + sumOf(rows, ({ functionMs }) => functionMs.count));
 }
 
 /** On a busy machine a client gets its acknowledgement late, when the write has already travelled. That shortens what is measured from it. */

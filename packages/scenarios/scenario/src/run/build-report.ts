@@ -37,6 +37,7 @@ import { PLAY } from "../schema/expectation-checks.ts";
 import { isRecordedAt } from "../schema/run-plan.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import { formatDate } from "../schema/start-date.ts";
+import { countUndecided, waitingMessagesWarning } from "../script/waiting-messages.ts";
 import { eventsOf, outagesFrom, samplesFromWrites } from "../traces/outages.ts";
 import type { Findings } from "./findings.ts";
 import type { Load } from "./load.ts";
@@ -63,9 +64,11 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
   const measured = metricsOf(subject, context, estimated);
   const omissions = findings.script?.stalls.omissions(findings.recorder.originAtMs + findings.plan.totalMs) ?? [];
   const clockError = clockErrorOf(findings.record.replicas);
+  const waitingMessages = findings.script?.messages.findWaiting(findings.lost.missing) ?? [];
   const warnings = [
     ...(estimated?.warnings ?? []),
     ...warningsOf(scenario, cluster, findings, omissions),
+    ...waitingMessages.map(waitingMessagesWarning),
     ...clockWarnings(clockError, measured),
   ];
   const { slowFlushMs } = findings;
@@ -99,10 +102,15 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
     ...measured,
     ...(findings.failovers.some(({ forced }) => forced) && { quarantinedIn: findings.spaceTimeTraces.quarantinedIn }),
     ...(missedCronJobs.length > 0 && { missedCronJobs }),
+    ...(waitingMessages.length > 0 && { waitingMessages }),
     consistency: findings.consistency,
     checks: [
       ...scenario.expectations.map((it) =>
-        expectationCheck(it, { ...findings, omissions }, { report: measured, rttMs }),
+        expectationCheck(
+          it,
+          { ...findings, omissions },
+          { report: measured, rttMs, undecidedMessages: countUndecided(waitingMessages) },
+        ),
       ),
       ...(estimated === null ? unmeasuredLagChecks(measured, findings) : []),
       ...runChecks(context, cluster.topology, estimated !== null),

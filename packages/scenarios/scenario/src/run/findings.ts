@@ -60,6 +60,6 @@ export interface Findings {
   /** Null without a play and without function workloads. */
   readonly script: Pick<
     ScriptRun,
-    "notes" | "stalls" | "functions" | "jobs" | "missedCronJobs" | "hasCutOff" | "checks" | "warnings"
+    "notes" | "stalls" | "functions" | "jobs" | "messages" | "missedCronJobs" | "hasCutOff" | "checks" | "warnings"
   > | null;
 }

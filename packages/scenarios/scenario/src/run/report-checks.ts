@@ -19,7 +19,7 @@ import { findUnstalled } from "./unstalled-metrics.ts";
 export function expectationCheck(
   expectation: Expectation,
   findings: Findings & { readonly omissions: readonly Omission[] },
-  metrics: Pick<CheckedMetrics, "report" | "rttMs">,
+  metrics: Pick<CheckedMetrics, "report" | "rttMs" | "undecidedMessages">,
 ): Check {
   return verifyExpectation(expectation, {
     ...metrics,

@@ -5,13 +5,14 @@ import { type ClientId, mustExist, type Region } from "@kvorum/base";
 import type { ClusterClock } from "@kvorum/cluster";
 import { QUEUE_BACKOFF_MS_DEFAULT, versionstampToHex } from "@kvorum/keyspace";
 import type { DeliveryId, Operation, Outcome } from "@kvorum/kv";
-import { type Call, type CallSink, type ScriptHost, scriptContext, type Task } from "@kvorum/script-host";
+import { type Call, type CallSink, capturePlace, type ScriptHost, scriptContext, type Task } from "@kvorum/script-host";
 import type { KvCall, KvObserver } from "@kvorum/sdk";
 import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import { INVALID_CALL } from "../recording/function-record.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import { QUEUE_HANDLER } from "../schema/job-names.ts";
 import type { JobRunner } from "./job-runner.ts";
+import type { MessageLedger } from "./waiting-messages.ts";
 
 export interface CallRecorderOptions {
   readonly clock: ClusterClock;
@@ -19,6 +20,7 @@ export interface CallRecorderOptions {
   readonly writes: AcknowledgedWrites;
   readonly host: ScriptHost;
   readonly jobs: JobRunner;
+  readonly messages: MessageLedger;
 }
 
 export interface ScriptClient {
@@ -55,7 +57,7 @@ export class CallRecorder implements CallSink {
 
   /** Wraps the observer of a client. The long polls of watches and queue listeners are not recorded as calls. */
   recording(client: ScriptClient, observer: KvObserver): KvObserver {
-    const { host, jobs } = this.#options;
+    const { host, jobs, messages } = this.#options;
     // A listener starts its handlers in the order of the deliveries that it took, which tells a retry from a new message.
     const taken = new WeakMap<KvCall, DeliveryId[]>();
     return {
@@ -63,6 +65,9 @@ export class CallRecorder implements CallSink {
       needsFrames: client.needsPlaces,
       roundTrip: (operation, call, send) => {
         const { task, request } = scriptContext.getStore() ?? {};
+        const roundTrip = this.#notingEnqueues(client, { operation, call }, () =>
+          observer.roundTrip(operation, call, send),
+        );
         if (operation.kind === "commit") {
           (request ?? task?.requests)?.noteCommit();
         }
@@ -71,12 +76,12 @@ export class CallRecorder implements CallSink {
           // Otherwise the step of this call would hide a real wait that preceded it.
           host.waits?.check(operation.kind === "commit" || operation.kind === "read" ? task : undefined);
         } else if (operation.kind === "commit" || (operation.kind === "read" && call.method !== "watch")) {
-          return this.#record(client, { operation, call }, () => observer.roundTrip(operation, call, send));
+          return this.#record(client, { operation, call }, roundTrip);
         } else {
           task?.calls.polled?.();
         }
         return host.serve(async () => {
-          const outcome = await observer.roundTrip(operation, call, send);
+          const outcome = await roundTrip();
           if (operation.kind === "queue" && operation.step.kind === "take" && outcome.kind === "queue") {
             taken.set(call, [...outcome.deliveries]);
           }
@@ -88,8 +93,47 @@ export class CallRecorder implements CallSink {
         const { versionstamp, position } = mustExist(taken.get(call)?.shift(), "the delivery of a message");
         const id = messageIdOf(client, versionstampToHex(versionstamp), position);
         const backoffMs = (): readonly number[] => this.#backoffs.get(id) ?? QUEUE_BACKOFF_MS_DEFAULT;
-        return jobs.run({ name: QUEUE_HANDLER, region: client.region, id, backoffMs, owner: client.owner }, handle);
+        const { region, owner } = client;
+        return jobs.run({ name: QUEUE_HANDLER, region, id, backoffMs, owner, onResult: messages.started(id) }, handle);
       },
+    };
+  }
+
+  /** Adds the messages of an acknowledged commit to the ledger. Call it in the context of the script's call. */
+  #notingEnqueues(
+    client: ScriptClient,
+    { operation, call }: { readonly operation: Operation; readonly call: KvCall },
+    send: () => Promise<Outcome>,
+  ): () => Promise<Outcome> {
+    if (operation.kind !== "commit" || !operation.write.enqueues?.length) {
+      return send;
+    }
+    const { enqueues } = operation.write;
+    const { clock, messages } = this.#options;
+    // The due times are on the client's wall clock, which may have any offset.
+    const offsetMs = clock.nowMs() - mustExist(operation.timesFromMs, "the client's time in a commit with messages");
+    const place = call.frames()[0] ?? capturePlace()();
+    const isBackground = scriptContext.getStore()?.task.isApplication === true;
+    return async () => {
+      const outcome = await send();
+      if (outcome.kind !== "committed") {
+        return outcome;
+      }
+      const versionstamp = versionstampToHex(outcome.versionstamp);
+      for (const [position, { backoffMs, deliverAtMs }] of enqueues.entries()) {
+        const id = messageIdOf(client, versionstamp, position);
+        if (backoffMs !== QUEUE_BACKOFF_MS_DEFAULT) {
+          this.#backoffs.set(id, backoffMs);
+        }
+        messages.enqueued(id, {
+          versionstamp: client.privateDatabase === undefined ? versionstamp : null,
+          place,
+          dueAtMs: deliverAtMs + offsetMs,
+          attemptsMax: backoffMs.length + 1,
+          isBackground,
+        });
+      }
+      return outcome;
     };
   }
 
@@ -112,14 +156,6 @@ export class CallRecorder implements CallSink {
       const { datacentersDurable } = outcome;
       versionstamp = versionstampToHex(outcome.versionstamp);
       writes.add({ versionstamp, datacentersDurable, clientId: clientId(), region, sentAtMs, ackedAtMs: endedAtMs });
-      for (const [position, { backoffMs }] of (operation.kind === "commit"
-        ? (operation.write.enqueues ?? [])
-        : []
-      ).entries()) {
-        if (backoffMs !== QUEUE_BACKOFF_MS_DEFAULT) {
-          this.#backoffs.set(messageIdOf(client, versionstamp, position), backoffMs);
-        }
-      }
     }
     if (isCounted(operation, outcome)) {
       const levelKind = operation.kind === "commit" ? "write" : (`${operation.consistency.level}Read` as const);

@@ -32,9 +32,11 @@ export interface Job {
   readonly backoffMs: () => readonly number[];
   /** Gets the calls, a failed assertion, and what the job throws outside its own promise. */
   readonly owner: Task;
+  /** Gets the result of this attempt, unless the end of the run cuts it off. */
+  readonly onResult?: (hasSucceeded: boolean) => void;
 }
 
-interface Attempt {
+interface Attempt extends Pick<Job, "onResult"> {
   readonly record: FunctionRecord;
   readonly operation: FunctionOperation;
 }
@@ -87,11 +89,11 @@ export class JobRunner {
 
   /** @throws whatever `work` throws, which asks for a retry */
   async run(job: Job, work: () => unknown): Promise<void> {
-    const { name, region, owner } = job;
+    const { name, region, owner, onResult } = job;
     const { clock, host, primaryRegion } = this.#options;
     const record = this.#records.get(`${name} ${region}`) ?? new FunctionRecord(name, region);
     this.#records.set(`${name} ${region}`, record);
-    const attempt = { record, operation: record.begin(clock.nowMs()) };
+    const attempt = { record, operation: record.begin(clock.nowMs()), ...(onResult && { onResult }) };
     const calls: CallSink = {
       ended: (call) => {
         owner.calls.ended(call);
@@ -162,6 +164,7 @@ export class JobRunner {
     this.#running.delete(attempt);
     this.#failed.delete(id);
     attempt.operation.end(nowMs, exception === null ? "succeeded" : "failed");
+    attempt.onResult?.(exception === null);
     if (exception !== null) {
       this.#failed.set(id, {
         ...attempt,

@@ -47,6 +47,7 @@ import { createStage, type Play, type StageNotes } from "./stage.ts";
 import { Stalls } from "./stalls.ts";
 import { startCopies } from "./start-copies.ts";
 import { UncaughtExceptions } from "./uncaught-exceptions.ts";
+import { MessageLedger } from "./waiting-messages.ts";
 
 export interface OpenOptions {
   /** Its reads count in no result. */
@@ -85,6 +86,7 @@ const NO_ROUTE: Route = { open: refuseHandle, ended: AbortSignal.abort() };
 export class ScriptRun {
   readonly notes: StageNotes = { counts: new Map(), checks: [] };
   readonly stalls = new Stalls();
+  readonly messages = new MessageLedger();
   readonly functions: FunctionRunner;
   readonly jobs: JobRunner;
   readonly playCalls: PlayCalls;
@@ -134,7 +136,7 @@ export class ScriptRun {
     this.#graceMs = allowForDelay(FUNCTION_GRACE_MS, topology.regions);
     const primaryRegion = (): Region => this.#primaryRegion();
     this.jobs = new JobRunner({ clock, recorder, host, topology, primaryRegion });
-    this.#calls = new CallRecorder({ clock, recorder, writes, host, jobs: this.jobs });
+    this.#calls = new CallRecorder({ clock, recorder, writes, host, jobs: this.jobs, messages: this.messages });
     this.awaitedRequest = new AwaitedRequest(host.otherRequests.inFlight, clock);
     this.#privateStores = new PrivateStores(clock, host.clock);
     this.#playStopped = new LinkedAbortController(signal);
@@ -321,6 +323,7 @@ export class ScriptRun {
     const { signal } = this.#playStopped;
     this.#timeline = timeline;
     ended.addEventListener("abort", () => {
+      this.messages.endLoad();
       if (this.#options.scenario.teardown === undefined && !this.jobs.hasStarted) {
         this.#endTasks();
       }
@@ -367,6 +370,7 @@ export class ScriptRun {
     await Promise.all(Object.values(this.#pending).map((pending) => pending.close()));
     this.playCalls.finish();
     this.jobs.finish();
+    this.messages.finish(this.#options.cluster.clock.nowMs());
     this.functions.acceptServedFunctions();
     for (const failure of this.#host.otherRequests.failures) {
       this.#uncaught.add(failure, "a request outside any operation failed");
