@@ -19,3 +19,4 @@ export {
 } from "./routed-stores.ts";
 export type { Route } from "./router.ts";
 export { hostStores, type Store } from "./stores.ts";
+export { guardWorkers } from "./workers/guard-workers.ts";

@@ -6,6 +6,7 @@ import type { Cluster } from "@kvorum/cluster";
 import {
   type ApplicationRandom,
   databaseOf,
+  guardWorkers,
   hostApplication,
   replaceNodeClocks,
   replaceProperties,
@@ -145,6 +146,9 @@ export class ScriptHost implements ScriptEnvironment {
 /** Call it before the user's modules are imported, since they may keep references to the globals. Other code sees no change. */
 export function prepareProcess(): void {
   registerModuleHooks();
+  if (!isPatched) {
+    guardWorkers(() => (STORES.takes("deno") ? { allowsAddresses: !STORES.takes("address") } : undefined));
+  }
   const environment = isPatched ? null : ENVIRONMENT;
   hostApplication({ stores: STORES, environment }, new AbortController().signal);
   // Deno has this function only with a flag. Its promise resolves at once, so that awaiting it does not stop an import.

@@ -5,8 +5,9 @@ import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { constants, tmpdir } from "node:os";
 import { extname, join } from "node:path";
-import { pathToFileURL } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { promisify } from "node:util";
+import { setEnvironmentData } from "node:worker_threads";
 import { escapeControls, KvorumError } from "@kvorum/base";
 import {
   measureHrtimeOriginMs,
@@ -48,6 +49,10 @@ export async function runInScriptRuntime(context: CliContext, names: readonly st
     .filter(
       (file) => MODULE_SUFFIXES.includes(extname(file)) && existsSync(file) && !file.startsWith(LIBRARY_DIRECTORY),
     );
+  if (scripts[0] !== undefined && "deno" in process.versions) {
+    // The threads of seeds and sweeps must be prepared for a script as this one was.
+    setEnvironmentData("kvorum.workerLauncher", fileURLToPath(DENO_MAIN));
+  }
   if (scripts[0] === undefined || argv === undefined || "deno" in process.versions) {
     return await run(context);
   }
