@@ -1,5 +1,5 @@
 // kvorum/testing: a simulated cluster inside a test, and the search for races.
-import { trackSavedFetch } from "@kvorum/sim-cluster/routing";
+import { trackSavedFetch, watchRealIntervals } from "@kvorum/sim-cluster/routing";
 
 export {
   type ClientOptions,
@@ -28,3 +28,4 @@ export {
 } from "@kvorum/races";
 
 trackSavedFetch();
+watchRealIntervals();

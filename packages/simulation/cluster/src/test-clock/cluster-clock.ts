@@ -15,6 +15,8 @@ interface PendingTimer {
 
 export class ClusterClock implements ApplicationClock {
   readonly timers: ApplicationTimers;
+  /** The timers that were still pending when the clock ended. */
+  readonly canceledAtEnd = new WeakSet<object>();
   readonly #cluster: TestCluster;
   readonly #ended: AbortSignal;
   readonly #offsetMs: number;
@@ -39,6 +41,7 @@ export class ClusterClock implements ApplicationClock {
     ended.addEventListener("abort", () => {
       this.#skipping?.abort();
       for (const timer of this.#pending.keys()) {
+        this.canceledAtEnd.add(timer);
         this.timers.clear(Number(timer));
       }
       realTime.clearTimeout(this.#realTimer);

@@ -13,6 +13,7 @@ import { ClusterClock } from "./cluster-clock.ts";
 import { Fetches } from "./fetches.ts";
 import { IMMEDIATES_AWAITED_MAX } from "./limits.ts";
 import { watchRealTimers } from "./real-timers.ts";
+import { warnOfStrandedIntervals } from "./stranded-intervals.ts";
 import type { TestCluster } from "./test-time.ts";
 import { findCurrentFetch } from "./tracked-fetch.ts";
 import { UntrackedWork } from "./untracked-work.ts";
@@ -66,6 +67,7 @@ export function hostOnClusterTime(cluster: TestCluster, ended: AbortSignal): voi
     tracker.immediateRequested();
     return immediate;
   });
+  warnOfStrandedIntervals(clock, untracked, ended);
 }
 
 /** Puts `found` back, which removes a stub that was set after the routing began. */

@@ -30,6 +30,8 @@ export const CLOSE_WAIT_MAX = { virtualMs: 5_000, realMs: 2_000 } as const;
 export const IMMEDIATES_AWAITED_MAX = 100;
 /** Virtual time that may pass during untracked work of unknown length, such as a request, before the test is warned. */
 export const UNTRACKED_WORK_MS_MAX = 1_000;
+/** The frames that are searched for the top level of a module. Start-up code seldom nests deeper. */
+export const MODULE_FRAMES_MAX = 50;
 
 /** The default timeout of a test's `until`, in ms: several elections. */
 export const UNTIL_MS_DEFAULT = 60_000;

@@ -37,6 +37,11 @@ export class UntrackedWork {
     this.#watch({ name, remedy: USE_GLOBAL_TIMERS, findPlace: capturePlace(), allowedMs, isOver });
   }
 
+  /** For an interval that is not on the cluster's clock. */
+  noteInterval(interval: Pick<Work, "name" | "remedy" | "isOver"> & { place: string; delayMs: number }): void {
+    this.#watch({ ...interval, findPlace: () => interval.place, allowedMs: interval.delayMs });
+  }
+
   /** The host may stop waiting for tracked work, such as a worker that sleeps. By then the stack no longer has the caller's line. */
   noteTracked(name: string): void {
     this.#placesOfTracked.set(name, capturePlace());
