@@ -63,13 +63,13 @@ export async function loadOnDeno({ kind, url }: WorkerModule, load: () => Promis
     const type = url.startsWith("file:") ? typeOfFile : response?.headers.get("content-type");
     // The replacement has the same length, so that columns stay right.
     const rewritten = `data:${type},${encodeURIComponent(source.replaceAll("import.meta.main", "true".padEnd(16)))}`;
-    const hook = modules.registerHooks({
+    const hook = modules.registerHooks?.({
       load(loaded, context, next) {
         if (loaded !== url) {
           return next(loaded, context);
         }
         // Under a load hook, Deno's require() compiles JSON and addons as JavaScript.
-        hook.deregister();
+        hook?.deregister();
         // Deno compiles the data URL, and the module keeps its own URL.
         next(rewritten, context);
         return { format: undefined, shortCircuit: true };

@@ -18,7 +18,6 @@ import {
   timeAboveSubject,
 } from "@kvorum/report";
 import { SCHEDULING_ESTIMATE_MARGIN } from "../limits.ts";
-import { QUEUE_HANDLER } from "../schema/job-names.ts";
 import type { Expectation } from "./expectation-schema.ts";
 import { findExpected } from "./find-expected.ts";
 import { timeAboveRowOf } from "./time-above-queries.ts";
@@ -40,7 +39,7 @@ export interface CheckedMetrics {
   readonly explainExcess?: (limit: number) => string | null;
   /** What a metric may have been with the operations that a play omitted during stalls; undefined if it omitted none. */
   readonly findUnstalled?: (measured: number) => number | undefined;
-  /** The queue messages that were still waiting at the end, and may yet have failed. */
+  /** For an expectation on the queue handler: the messages that were still waiting at the end, and may yet have failed. */
   readonly undecidedMessages?: number;
 }
 
@@ -175,15 +174,11 @@ function findFailedWithWaiting(
   { report, undecidedMessages = 0 }: CheckedMetrics,
 ): number | null {
   const isCount = expectation.metric === "function.failed";
-  if (
-    !(isCount || expectation.metric === "function.failedPercent") ||
-    expectation.workload !== QUEUE_HANDLER ||
-    undecidedMessages === 0
-  ) {
+  if (!(isCount || expectation.metric === "function.failedPercent") || undecidedMessages === 0) {
     return null;
   }
   const rows = (report.jobs ?? []).filter(
-    ({ name, region }) => name === QUEUE_HANDLER && region === (expectation.region ?? region),
+    ({ name, region }) => name === expectation.workload && region === (expectation.region ?? region),
   );
   const failed = sumOf(rows, (row) => row.failed) + undecidedMessages;
   return isCount ? failed : (100 * failed) / (failed + sumOf(rows, ({ functionMs }) => functionMs.count));

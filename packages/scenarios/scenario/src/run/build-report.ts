@@ -37,7 +37,7 @@ import { PLAY } from "../schema/expectation-checks.ts";
 import { isRecordedAt } from "../schema/run-plan.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import { formatDate } from "../schema/start-date.ts";
-import { countUndecided, waitingMessagesWarning } from "../script/waiting-messages.ts";
+import { waitingMessagesWarning } from "../script/waiting-messages.ts";
 import { eventsOf, outagesFrom, samplesFromWrites } from "../traces/outages.ts";
 import type { Findings } from "./findings.ts";
 import type { Load } from "./load.ts";
@@ -106,11 +106,7 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
     consistency: findings.consistency,
     checks: [
       ...scenario.expectations.map((it) =>
-        expectationCheck(
-          it,
-          { ...findings, omissions },
-          { report: measured, rttMs, undecidedMessages: countUndecided(waitingMessages) },
-        ),
+        expectationCheck(it, { ...findings, omissions, waitingMessages }, { report: measured, rttMs }),
       ),
       ...(estimated === null ? unmeasuredLagChecks(measured, findings) : []),
       ...runChecks(context, cluster.topology, estimated !== null),

@@ -1,15 +1,25 @@
 // The checks of a report: its scenario's expectations, and what every run must satisfy.
 
 import { formatCount, formatList } from "@kvorum/base";
-import { type Check, findResult, leaveUnchecked, type Measured, metricOf, requireExamined } from "@kvorum/report";
+import {
+  type Check,
+  findResult,
+  leaveUnchecked,
+  type Measured,
+  metricOf,
+  requireExamined,
+  type WaitingMessages,
+} from "@kvorum/report";
 import { datacentersOf, type Topology } from "@kvorum/wan";
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { type CheckedMetrics, verifyExpectation } from "../expectation/verify-expectation.ts";
 import { clockErrorMsOf, clockErrorOf } from "../measurements/clock-error.ts";
 import { functionChecks, jobChecks } from "../measurements/function-rows.ts";
 import { describeLateReplicas } from "../measurements/late-replicas.ts";
+import { QUEUE_HANDLER } from "../schema/job-names.ts";
 import { isRecordedAt } from "../schema/run-plan.ts";
 import type { Omission } from "../script/stalls.ts";
+import { countUndecided } from "../script/waiting-messages.ts";
 import { consistencyCheckOf } from "./consistency-check.ts";
 import type { Findings } from "./findings.ts";
 import { linksCheck } from "./measure-links.ts";
@@ -18,11 +28,18 @@ import { findUnstalled } from "./unstalled-metrics.ts";
 
 export function expectationCheck(
   expectation: Expectation,
-  findings: Findings & { readonly omissions: readonly Omission[] },
-  metrics: Pick<CheckedMetrics, "report" | "rttMs" | "undecidedMessages">,
+  findings: Findings & {
+    readonly omissions: readonly Omission[];
+    readonly waitingMessages: readonly WaitingMessages[];
+  },
+  metrics: Pick<CheckedMetrics, "report" | "rttMs">,
 ): Check {
   return verifyExpectation(expectation, {
     ...metrics,
+    undecidedMessages:
+      "workload" in expectation && expectation.workload === QUEUE_HANDLER
+        ? countUndecided(findings.waitingMessages)
+        : 0,
     busy: findings.busy,
     scheduling: schedulingFor(expectation, findings),
     slowFlushMs: hasSlowedDisk(expectation, findings) ? null : findings.slowFlushMs,

@@ -5,7 +5,7 @@ import type { KvCall } from "@kvorum/sdk";
 import { expect, test } from "vitest";
 import { CallRecorder, type CallRecorderOptions } from "./call-recorder.ts";
 
-const COMMIT = { kind: "commit" };
+const COMMIT = { kind: "commit", write: {} };
 const READ = { kind: "read", provenance: { region: "eu-west-1" } };
 const read = (level: string, ranges = [{}]) => ({ kind: "read", ranges, consistency: { level, maxStalenessMs: 50 } });
 
