@@ -108,7 +108,8 @@ async function writeByKvConnect(traceparent: string): Promise<void> {
     "x-denokv-version": "3",
     "x-denokv-database-id": databaseId,
   };
-  await post(new URL(`${endpoints[0].url}/atomic_write`, url), headers, encodeMessage("AtomicWrite", SET));
+  const strong = endpoints.find(({ consistency }: { consistency: string }) => consistency === "strong");
+  await post(new URL(`${strong.url}/atomic_write`, url), headers, encodeMessage("AtomicWrite", SET));
 }
 
 test("traces: a commit of the SDK is followed to every replica, by the wall clock and without its data", async () => {

@@ -138,10 +138,10 @@ async function connectHeaders(node: NodeProcess, call: string): Promise<Outgoing
   const { token, databaseId, endpoints } = (await answer.json()) as {
     token: string;
     databaseId: string;
-    endpoints: [{ url: string }];
+    endpoints: [eventual: unknown, strong: { url: string }];
   };
   return {
-    ":path": `${new URL(endpoints[0].url, url).pathname}/${call}`,
+    ":path": `${new URL(endpoints[1].url, url).pathname}/${call}`,
     authorization: `Bearer ${token}`,
     "x-denokv-version": "2",
     "x-denokv-database-id": databaseId,
