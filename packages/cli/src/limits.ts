@@ -45,6 +45,12 @@ export const BRANCH_LIMIT_MAX = 1_000_000;
 
 /** How often an import saves its position: --resume rewrites the records after it. */
 export const IMPORT_POSITION_INTERVAL_MS = 500;
+/** How often an import from a URL writes its progress to a log, in ms. */
+export const IMPORT_LOG_INTERVAL_MS = 10_000;
+/** How often an import closes a new store to raise its epoch, if it finds an expiry of keys in flight each time. */
+export const IMPORT_EPOCH_ATTEMPTS = 5;
+/** The longest `import --expire-in`, in ms: a hundred years. */
+export const IMPORT_EXPIRE_IN_MS_MAX: number = 36_500 * 86_400_000;
 /** Timeout of one read or write of an export or import: allows for several elections. */
 export const TRANSFER_TIMEOUT_MS = 30_000;
 

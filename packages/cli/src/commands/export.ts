@@ -1,7 +1,9 @@
-// kvorum export: the records of a database as lines of JSON.
+// kvorum export: the records of a database as lines of JSON, or as a SQLite file of Deno KV.
+import { sep } from "node:path";
 import {
   type ExportPosition,
   exportRecords,
+  exportToDeno,
   formatEnd,
   formatHeader,
   type RecordsHeader,
@@ -20,6 +22,7 @@ import {
   writeChunk,
 } from "@kvorum/runtime/files";
 import { parseKeyText } from "@kvorum/sdk/value-text";
+import { Option } from "commander";
 import { embeddedOption, type StoreOptions, withStoreOrCluster } from "../data/embedded-store.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { ClientOptions } from "../frame/client.ts";
@@ -35,12 +38,17 @@ import { CliCommand } from "../input/options.ts";
 type ExportOptions = ClientOptions &
   StoreOptions &
   OutputOptions &
-  ConsistencyOptions & { readonly prefix?: string; readonly resume?: boolean };
+  ConsistencyOptions & { readonly prefix?: string; readonly resume?: boolean; readonly toDeno?: string };
 
 export function createExportCommand(context: CliContext): CliCommand {
   const command = new CliCommand("export")
-    .description("stream every record as a line of typed JSON")
+    .description("stream every record as a line of typed JSON, or write a file that Deno KV opens")
     .argument("[file]", "output file; - for standard output; a name ending in .gz is compressed", STDOUT_PATH)
+    .addOption(
+      new Option("--to-deno <file>", "create a SQLite file for Deno.openKv(path) and denokv instead").conflicts(
+        "resume",
+      ),
+    )
     .option("--prefix <key>", "export only keys with this prefix")
     .option("--resume", "continue an interrupted export of this file")
     .sharedOptions("database", "region");
@@ -53,6 +61,7 @@ export function createExportCommand(context: CliContext): CliCommand {
       `kvorum export --prefix '["user"]' --region asia-southeast1 --consistency eventual users.ndjson.gz`,
       "kvorum export all.ndjson --embedded ./data",
       "kvorum export all.ndjson --resume",
+      "kvorum export --to-deno kv.sqlite3",
     )
     .action((file: string, options: ExportOptions) => runExport(context, file, options));
 }
@@ -69,23 +78,32 @@ async function exportTo(
   file: string,
   options: ExportOptions & { readonly signal: AbortSignal },
 ): Promise<CommandReport | null> {
-  const path = resolveOutputPath(context.directory, file);
-  assertTarget({ file, path }, options);
+  const { toDeno, signal } = options;
+  const path = resolveOutputPath(context.directory, toDeno ?? file);
+  if (toDeno === undefined) {
+    assertTarget({ file, path }, options);
+  } else {
+    assertDenoTarget({ file: toDeno, path }, file);
+  }
   const consistency = batchConsistencyFrom(options);
   const header: RecordsHeader = {
     database: options.database ?? "",
     prefix: options.prefix === undefined ? null : parseKeyText(options.prefix),
   };
   return await withStoreOrCluster(context, { ...options, mayCreate: false }, async (submitter) => {
+    const read = { ...header, submitter, consistency, timeoutMs: options.timeout, after: null };
+    if (toDeno !== undefined) {
+      const onProgress = (records: number): void => showTransfer(context, "exported", records);
+      return reportDenoFile(toDeno, await exportToDeno(path, { ...read, signal, onProgress }));
+    }
     const position = options.resume === true ? await resumeExport(resumedPathOf(path), header) : null;
     const target = openOutputFile(path, position === null ? "w" : "a", { isPrivate: true });
     if (position?.isWhole === true) {
       await target.close();
       return report(context, { file, path }, { records: position.records, isWhole: true, isResumable: false });
     }
-    const read = { ...header, submitter, consistency, timeoutMs: options.timeout, after: position?.after ?? null };
-    const batches = exportRecords(read);
-    const done = await writeLines(context, { target, batches, header, position, signal: options.signal });
+    const batches = exportRecords({ ...read, after: position?.after ?? null });
+    const done = await writeLines(context, { target, batches, header, position, signal });
     return report(context, { file, path }, done);
   });
 }
@@ -110,6 +128,25 @@ function assertTarget({ file, path }: TargetName, { json, resume }: ExportOption
   if (resume === true && findStats(resumedPathOf(path))?.isFile() !== true) {
     throw new KvorumError("invalid_argument", `nothing to resume: there is no ${file}, or it is not a regular file`);
   }
+}
+
+/** @throws KvorumError invalid_argument — a second output, or one that SQLite cannot write */
+function assertDenoTarget({ file, path }: TargetName, argument: string): void {
+  if (argument !== STDOUT_PATH) {
+    throw new KvorumError("invalid_argument", `one output at a time: found ${argument} and --to-deno ${file}`);
+  }
+  if (path === STDOUT_PATH || isCompressedPath(path) || path.endsWith(sep)) {
+    throw new KvorumError("invalid_argument", `--to-deno writes an uncompressed regular file, found ${file}`);
+  }
+}
+
+/** @param records null if it was interrupted */
+function reportDenoFile(file: string, records: number | null): CommandReport {
+  if (records === null) {
+    return { document: { ok: false, file, records: 0 }, text: `interrupted: ${file} was not created\n`, exitCode: 1 };
+  }
+  const text = `${counted(records, "record")} exported, with their expiry times and without queue messages\n`;
+  return { document: { ok: true, file, records }, text };
 }
 
 interface Writing {

@@ -1,31 +1,47 @@
-// kvorum import: records from lines of JSON, or from a SQLite file of Deno KV, into a database.
+// kvorum import: records from lines of JSON, a SQLite file of Deno KV or a KV Connect URL into a database.
 import { createReadStream } from "node:fs";
 import { resolve } from "node:path";
 import type { Readable } from "node:stream";
-import { assertDenoFile, importRecords } from "@kvorum/backup";
+import { countDenoMessages } from "@kvorum/backup";
 import { counted, KvorumError } from "@kvorum/base";
 import { tuneGarbageCollector } from "@kvorum/runtime";
 import { findStats, STDIN_PATHS } from "@kvorum/runtime/files";
 import type { Command } from "commander";
-import { embeddedOption, type StoreOptions, withStoreOrCluster } from "../data/embedded-store.ts";
+import { embeddedOption } from "../data/embedded-store.ts";
+import type { UrlImportOptions } from "../data/import-from-url.ts";
 import { denoInput, fileInput, type ImportInput, pipeInput } from "../data/import-input.ts";
+import { mustReadPosition } from "../data/import-position.ts";
+import { type ImportTarget, withImportTarget } from "../data/import-target.ts";
+import {
+  describeOrder,
+  type Finding,
+  NO_FINDING,
+  reportFindings,
+  reportInterruption,
+  warnOfLostPosition,
+  writeInput,
+} from "../data/write-input.ts";
 import type { CliContext } from "../frame/cli-context.ts";
-import type { ClientOptions } from "../frame/client.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { showTransfer } from "../frame/transfer-progress.ts";
 import { CliCommand } from "../input/options.ts";
+import { prefixExpiryOption } from "../input/prefix-expiry-option.ts";
 
-type ImportOptions = ClientOptions &
-  StoreOptions &
-  OutputOptions & { readonly resume?: boolean; readonly fromDeno?: string };
+type ImportOptions = Omit<UrlImportOptions, "signal"> & OutputOptions & { readonly fromDeno?: string };
 
 const STDIN = "-";
+const HTTP_URL = /^https?:\/\//i;
 
 export function createImportCommand(context: CliContext): Command {
   return new CliCommand("import")
-    .description("import a Deno KV file or the output of `kvorum export`; the import is idempotent")
+    .description("import the output of `kvorum export`, or a database of Deno KV from its file or its URL")
     .argument("[file]", "input file; - for standard input", STDIN)
-    .option("--from-deno <file>", "read a Deno KV SQLite file instead")
+    .option(
+      "--from-deno <file or url>",
+      "read a Deno KV SQLite file instead, or a KV Connect URL with the token in DENO_KV_ACCESS_TOKEN",
+    )
+    .addOption(prefixExpiryOption())
+    .option("--no-verify", "from a URL: skip the second scan, which finds changes of the source and doubles the reads")
     .option("--resume", "continue an interrupted import of the same input")
     .sharedOptions("database", "region", "transferTimeout", "cluster")
     .addOption(embeddedOption())
@@ -36,41 +52,64 @@ export function createImportCommand(context: CliContext): Command {
       "kvorum import users.ndjson.gz",
       "jq -c .users all.json | kvorum import -",
       "kvorum import --from-deno ./kv.sqlite3",
+      `kvorum import --from-deno "$SOURCE_URL" --embedded ./data --expire-in '["sessions"]=30d'`,
     )
     .action((file: string, options: ImportOptions) => runImport(context, file, options));
 }
 
 async function runImport(context: CliContext, file: string, options: ImportOptions): Promise<void> {
   tuneGarbageCollector();
-  await runInterruptible(context, { ...options, printsErrorIfInterrupted: true }, ({ signal }) =>
-    importFrom(context, file, { ...options, signal }),
-  );
+  await runInterruptible(context, { ...options, printsErrorIfInterrupted: true }, async ({ signal }) => {
+    const url = findUrl(file, options);
+    if (url === undefined) {
+      return await importFromPlace(context, placeOf(context, file, options), { ...options, signal });
+    }
+    const { importFromUrl } = await import("../data/import-from-url.ts");
+    return await importFromUrl(context, url, { ...options, signal });
+  });
 }
 
-async function importFrom(
+/** Its errors do not repeat a URL, which may hold a secret. @throws KvorumError invalid_argument — the options do not fit the input */
+function findUrl(file: string, { fromDeno = "", expireIn, verify }: ImportOptions): string | undefined {
+  if (HTTP_URL.test(file)) {
+    throw new KvorumError("invalid_argument", "the input is a file, found a URL", {
+      remedy: "for a database of Deno KV, write --from-deno URL; for an export, download it first",
+    });
+  }
+  if (!HTTP_URL.test(fromDeno)) {
+    if (expireIn !== undefined || !verify) {
+      const problem = verify ? "--expire-in is for a URL: a file has its own expiry times" : "--no-verify is for a URL";
+      throw new KvorumError("invalid_argument", problem, { remedy: "write --from-deno https://…, or leave it out" });
+    }
+    return undefined;
+  }
+  if (file !== STDIN) {
+    throw new KvorumError("invalid_argument", `one input at a time: found ${file} and --from-deno with a URL`);
+  }
+  return fromDeno;
+}
+
+async function importFromPlace(
   context: CliContext,
-  file: string,
+  place: Place,
   options: ImportOptions & { readonly signal: AbortSignal },
 ): Promise<CommandReport> {
   const { fromDeno, resume = false, signal } = options;
-  const place = placeOf(context, file, options);
-  if (fromDeno !== undefined && place.kind === "file") {
-    await assertDenoFile(place.file);
-  }
-  return await withStoreOrCluster(context, { ...options, mayCreate: true }, async (submitter, id) => {
-    const target = { cluster: id, database: options.database ?? "" };
-    const write = { submitter, ...target, timeoutMs: options.timeout, signal };
+  const messages = fromDeno !== undefined && place.kind === "file" ? await countDenoMessages(place.file) : 0;
+  return await withImportTarget(context, options, async (target) => {
+    const job = { target, signal, messages };
     if (place.kind === "pipe") {
-      return await run(context, pipeInput(place.name, place.open(), signal), write);
+      return await run(context, pipeInput(place.name, place.open(), signal), job);
     }
-    const onForgotten = (positionFile: string): void => {
-      const text = `${positionFile} cannot be written: the import continues, but cannot be resumed`;
-      context.stderr.write(`${context.errorPaint.warning(`kvorum: ${text}`)}\n`);
-    };
-    const fileImport = { file: place.file, target, resume, onForgotten };
+    const saved = resume ? mustReadPosition(place.file, target.id) : null;
+    if (saved !== null) {
+      await target.continueFrom(saved.target);
+    }
+    const onForgotten = (positionFile: string): void => warnOfLostPosition(context, positionFile);
+    const fileImport = { file: place.file, target: target.id, saved, onForgotten };
     return fromDeno === undefined
-      ? await run(context, fileInput(fileImport, signal), write)
-      : await run(context, denoInput(fileImport), write);
+      ? await run(context, fileInput(fileImport, signal), job)
+      : await run(context, denoInput(fileImport), job);
   });
 }
 
@@ -114,54 +153,53 @@ function isFile(path: string, name: string): boolean {
   return found.isFile();
 }
 
-type Write = Pick<Parameters<typeof importRecords>[1], "submitter" | "database" | "timeoutMs" | "signal">;
+interface Job {
+  readonly target: ImportTarget;
+  readonly signal: AbortSignal;
+  /** In the queue of a Deno file. */
+  readonly messages: number;
+}
 
 async function run<Position extends { readonly records: number }>(
   context: CliContext,
   input: ImportInput<Position>,
-  write: Write,
+  { target, signal, messages }: Job,
 ): Promise<CommandReport> {
-  const { memory } = input;
-  let written = 0;
-  try {
-    await importRecords(input.records, {
-      ...write,
-      onWritten: async (records, position) => {
-        written += records;
-        showTransfer(context, "imported", position.records, input.fractionRead());
-        await memory?.writer.note(memory.positionAt(position));
-      },
-    });
-  } catch (error) {
-    await memory?.writer.settle();
-    throw error instanceof KvorumError && written > 0 ? withRecordsWritten(error, written) : error;
+  const { name, memory } = input;
+  const onProgress = (records: number): void => showTransfer(context, "imported", records, input.fractionRead());
+  const records = await writeInput(input, { target, signal, onProgress });
+  if (signal.aborted) {
+    return reportInterruption(records, { isResumable: memory?.writer.isKept === true });
   }
-  await (write.signal.aborted ? memory?.writer.settle() : memory?.writer.remove());
-  return report(input, { written, isInterrupted: write.signal.aborted });
+  await memory?.writer.remove();
+  const cut = input.form() === "cut";
+  const ending = cut ? `, and ${name} ends in the middle: its export was interrupted` : "";
+  return reportFindings(!cut, [
+    { fields: { records, ...(cut ? { cut } : {}) }, text: `${counted(records, "record")} imported${ending}\n` },
+    await describeOthers(target),
+    describeMessages(messages, { isExport: input.form() !== "plain" }),
+    describeOrder(target),
+  ]);
 }
 
-/** An import is not atomic, and the bare error would read as if the whole input had been rejected. */
-function withRecordsWritten({ code, message, remedy, details, cause }: KvorumError, records: number): KvorumError {
-  return new KvorumError(code, `${message}\n${counted(records, "record")} imported before this error`, {
-    remedy,
-    details: { ...details, records },
-    cause,
-  });
+async function describeOthers(target: ImportTarget): Promise<Finding> {
+  const others = await target.countOthers();
+  if ("problem" in others) {
+    const text = `the target may have records that are not in the source; they were not counted: ${others.problem}\n`;
+    return { fields: { otherRecords: null }, text };
+  }
+  const { count, isLowerBound } = others;
+  const found = `${isLowerBound ? "at least " : ""}${counted(count, "record")}`;
+  const text = `the target already had ${found} that the source does not have; an import deletes nothing\n`;
+  return count === 0
+    ? NO_FINDING
+    : { fields: { otherRecords: count, ...(isLowerBound ? { isLowerBound } : {}) }, text };
 }
 
-function report(
-  { name, isCut, memory }: Pick<ImportInput<never>, "name" | "isCut" | "memory">,
-  { written, isInterrupted }: { readonly written: number; readonly isInterrupted: boolean },
-): CommandReport {
-  const count = counted(written, "record");
-  const cut = !isInterrupted && isCut();
-  const resumable = memory?.writer.isKept === true ? "; continue with --resume" : "";
-  const text = isInterrupted
-    ? `interrupted after ${count}${resumable}\n`
-    : `${count} imported${cut ? `, and ${name} ends in the middle: its export was interrupted` : ""}\n`;
-  return {
-    document: { ok: !isInterrupted && !cut, records: written, ...(cut ? { cut } : {}) },
-    text,
-    exitCode: isInterrupted || cut ? 1 : 0,
-  };
+function describeMessages(queueMessages: number, { isExport }: { readonly isExport: boolean }): Finding {
+  if (isExport) {
+    return { fields: {}, text: "an export has no queue messages: any that its source had stay there\n" };
+  }
+  const text = `${counted(queueMessages, "queue message")} left behind: let the Deno program empty its queue, and import into an empty target\n`;
+  return queueMessages === 0 ? NO_FINDING : { fields: { queueMessages }, text };
 }

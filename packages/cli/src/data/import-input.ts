@@ -11,13 +11,7 @@ import {
   textSource,
 } from "@kvorum/backup";
 import { KvorumError } from "@kvorum/base";
-import {
-  afterPosition,
-  createPosition,
-  type ImportPosition,
-  mustReadPosition,
-  PositionWriter,
-} from "./import-position.ts";
+import { afterPosition, createPosition, type ImportPosition, PositionWriter } from "./import-position.ts";
 import { readUtf8 } from "./read-utf8.ts";
 
 export interface ImportInput<Position extends { readonly records: number }> {
@@ -27,8 +21,8 @@ export interface ImportInput<Position extends { readonly records: number }> {
   readonly memory: ImportMemory<Position> | null;
   /** The fraction read so far; null while unknown. */
   readonly fractionRead: () => number | null;
-  /** Whether it has an export's header but no end marker. */
-  readonly isCut: () => boolean;
+  /** Of what was read so far. `plain` for anything but an export. */
+  readonly form: () => TextSourceSummary["form"];
 }
 
 /** Import progress, saved for --resume. */
@@ -42,16 +36,16 @@ export interface FileImport {
   /** Absolute path. */
   readonly file: string;
   readonly target: { readonly cluster: string; readonly database: string };
-  /** Whether to resume an earlier import. */
-  readonly resume: boolean;
+  /** Of the earlier import that is resumed; null for a new one. */
+  readonly saved: ImportPosition | null;
   /** Called once if progress cannot be saved. */
   readonly onForgotten: (positionFile: string) => void;
 }
 
-/** @throws KvorumError invalid_argument — there is nothing to resume */
+/** @throws KvorumError invalid_argument — the position is of a Deno file */
 export function fileInput(options: FileImport, signal: AbortSignal): ImportInput<TextPosition> {
-  const { file, target, resume } = options;
-  const from = resume ? mustBeginAt(file, mustReadPosition(file, target)) : TEXT_BEGINNING;
+  const { file, target, saved } = options;
+  const from = saved === null ? TEXT_BEGINNING : mustBeginAt(file, saved);
   const { size } = statSync(file);
   const stream = createReadStream(file, { signal });
   return {
@@ -80,13 +74,11 @@ export function pipeInput(name: string, stream: Readable, signal: AbortSignal): 
 function textInput(name: string, stream: Readable, from: TextPosition) {
   const summary: TextSourceSummary = { records: 0, form: "plain" };
   const chunks = afterPosition(readUtf8(stream, name), from, name);
-  return { name, records: textSource(chunks, from, summary), isCut: () => summary.form === "cut" };
+  return { name, records: textSource(chunks, from, summary), form: () => summary.form };
 }
 
-/** @throws KvorumError invalid_argument — there is nothing to resume */
-export function denoInput({ file, target, resume, onForgotten }: FileImport): ImportInput<DenoPosition> {
-  const found = resume ? mustReadPosition(file, target) : null;
-  const from = found?.after === undefined ? null : { after: found.after, records: found.records };
+export function denoInput({ file, target, saved, onForgotten }: FileImport): ImportInput<DenoPosition> {
+  const from = saved?.after === undefined ? null : { after: saved.after, records: saved.records };
   return {
     name: file,
     records: denoSource(file, from),
@@ -95,6 +87,6 @@ export function denoInput({ file, target, resume, onForgotten }: FileImport): Im
       positionAt: (position) => createPosition({ ...target, ...position }),
     },
     fractionRead: () => null,
-    isCut: () => false,
+    form: () => "plain",
   };
 }

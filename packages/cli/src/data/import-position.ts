@@ -1,5 +1,5 @@
-// Saves import progress for --resume in a small file next to the input. A stale position is harmless, since writing a
-// record is idempotent.
+// Saves import progress for --resume in a small file next to the input, or for a URL in the working directory. A stale position is
+// harmless, since writing a record is idempotent.
 import { existsSync, readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import type { StreamPosition } from "@kvorum/backup";
@@ -9,6 +9,28 @@ import { z } from "zod";
 import { IMPORT_POSITION_INTERVAL_MS } from "../limits.ts";
 
 const POSITION_VERSION = 1;
+
+/** What an import knows of its target. Versionstamps are in hex. */
+const targetSchema = z.object({
+  /** The database had no records when the import began. */
+  wasEmpty: z.boolean(),
+  /** It is an embedded store that nothing had written to, so the import may raise its versionstamps. */
+  isNewStore: z.boolean(),
+  /** Of the source's versionstamps so far; "" if it has none. */
+  highest: z.string(),
+  firstCommit: z.string().optional(),
+  lastCommit: z.string().optional(),
+});
+
+/** Neither the URL nor a token is saved. */
+const urlSchema = z.object({
+  databaseId: z.string(),
+  /** The durations of --expire-in count from it. */
+  startedAtMs: z.number().int(),
+  expireIn: z.array(z.string()),
+  /** The records so far that were given no expiry. */
+  permanent: z.number().int(),
+});
 
 const positionSchema = z.object({
   version: z.literal(POSITION_VERSION),
@@ -25,10 +47,15 @@ const positionSchema = z.object({
       isInArray: z.boolean().default(false),
     })
     .optional(),
-  /** Of a Deno file: the last key, encoded, in hex. */
+  /** Of a Deno file or a URL: the last key, encoded, in hex. */
   after: z.string().optional(),
+  /** Absent up to release 0.10.0. */
+  target: targetSchema.optional(),
+  url: urlSchema.optional(),
 });
 
+export type TargetState = z.output<typeof targetSchema>;
+export type UrlState = z.output<typeof urlSchema>;
 export type ImportPosition = z.output<typeof positionSchema>;
 
 export function createPosition(position: Omit<ImportPosition, "version">): ImportPosition {

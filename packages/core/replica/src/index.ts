@@ -80,7 +80,7 @@ export {
   nextConfigurationMove,
   nextRegionMove,
 } from "./operator/region-move.ts";
-export { type Restore, restoreStores } from "./operator/restore.ts";
+export { type Restore, restoreInPlace, restoreStores } from "./operator/restore.ts";
 export type { StorageStatus } from "./operator/status.ts";
 export {
   type CatchUpStatus,

@@ -10,6 +10,25 @@ export const EXPORT_BATCH_RECORDS = 500;
 export const EXPORT_FORMAT_RECORDS = 100;
 /** Records per import batch; Deno's byte limits also apply. */
 export const IMPORT_BATCH_RECORDS = 500;
+/** A new store continues above a source up to this epoch. The rest is left for its own restores and failovers. */
+export const IMPORT_SOURCE_EPOCH_MAX = 0xf000;
+/** An import counts the target's other records up to this number, so that a small import does not scan a large database. */
+export const IMPORT_OTHER_RECORDS_MAX = 100_000;
+/** The first key parts that a summary lists: more than an application has kinds of record. Ids as first parts are countless. */
+export const IMPORT_PREFIXES_MAX = 100;
+/** Records per read from a KV Connect server: what Deno's own `list` asks for at most. */
+export const REMOTE_PAGE_RECORDS = 500;
+/** A response of such a server, in bytes: a page of the largest records has 34 MB. */
+export const REMOTE_RESPONSE_BYTES_MAX: number = 64 * 1024 * 1024;
+/** Attempts at one request to it. Their pauses add up to 46 s, which outlasts a restart. */
+export const REMOTE_ATTEMPTS_MAX = 10;
+/** The pause before a retry, in ms. It doubles up to the maximum. */
+export const REMOTE_RETRY_MS = 250;
+export const REMOTE_RETRY_MS_MAX = 10_000;
+/** The longest Retry-After that is awaited, in ms. A longer one means a quota, and the import is better resumed later. */
+export const REMOTE_RETRY_AFTER_MS_MAX = 300_000;
+/** A server that rejects this many new data tokens in a row will not accept the next. */
+export const REMOTE_REJECTIONS_MAX = 3;
 /** Size of a backup's header: a few hundred bytes of JSON, plus space for long names. */
 export const BACKUP_HEADER_BYTES = 4_096;
 /**

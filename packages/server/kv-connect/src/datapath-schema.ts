@@ -57,3 +57,35 @@ export function encodeAnswer(
   const type = typeOf(name);
   return type.encode(fields as protobuf.Message).finish();
 }
+
+/** Another server's response to a read. Its byte fields are views into the response. */
+export interface ReadAnswer {
+  readonly ranges: readonly { readonly values: readonly ReadEntry[] }[];
+  readonly readDisabled: boolean;
+  readonly readIsStronglyConsistent: boolean;
+  readonly status: number;
+}
+
+export interface ReadEntry {
+  readonly key: Uint8Array;
+  readonly value: Uint8Array;
+  readonly encoding: number;
+  readonly versionstamp: Uint8Array;
+}
+
+/** A read of one range, for importing from another server. */
+export function encodeReadRequest(range: Omit<SnapshotRead["ranges"][number], "reverse">): Uint8Array {
+  return typeOf("SnapshotRead")
+    .encode({ ranges: [range] })
+    .finish();
+}
+
+/** Undefined if the bytes are not such a message. */
+export function findReadAnswer(bytes: Uint8Array): ReadAnswer | undefined {
+  const type = typeOf("SnapshotReadOutput");
+  try {
+    return type.toObject(type.decode(bytes), { defaults: true, arrays: true }) as ReadAnswer;
+  } catch {
+    return undefined;
+  }
+}

@@ -25,6 +25,8 @@ import type { StateRow, StateStore } from "../ports/state-store.ts";
 export interface Restore {
   readonly startIndex: LogIndex;
   readonly atMs: number;
+  /** The history begins after this epoch too, so that its versionstamps sort after those of imported data. */
+  readonly afterEpoch?: number;
   readonly configuration: Configuration & { readonly members: readonly Member[] };
 }
 
@@ -45,6 +47,17 @@ export async function restoreStores(
     install.put(rows);
   }
   await install.finish();
+  await restoreInPlace({ log, state }, { restore, datacenter });
+}
+
+/**
+ * Begins the new history on the state that the stores hold, and drops the log. Like `restoreStores`, it is not atomic.
+ * Precondition: the state has applied the whole log.
+ */
+export async function restoreInPlace(
+  { log, state }: { readonly log: LogStore; readonly state: StateStore },
+  { restore, datacenter }: Omit<RestoredNode, "chunks">,
+): Promise<void> {
   const base = state.transact((writer) => beginHistory(writer, restore));
   await state.checkpoint();
   // A voter with a log has a term; a learner has none, and treats its log as committed.
@@ -55,7 +68,7 @@ export async function restoreStores(
   });
 }
 
-function beginHistory(writer: StateWriter, { startIndex, atMs, configuration }: Restore): LogBase {
+function beginHistory(writer: StateWriter, { startIndex, atMs, configuration, afterEpoch = 0 }: Restore): LogBase {
   const applied = readAppliedState(writer);
   const cluster = readClusterState(writer);
   const { lineage } = cluster;
@@ -67,7 +80,7 @@ function beginHistory(writer: StateWriter, { startIndex, atMs, configuration }: 
       `the backup is of epoch ${saved.epoch}, its rows end in ${lineage.at(-1)?.epoch}`,
     );
   }
-  const epoch = createEpoch(saved.epoch + 1);
+  const epoch = createEpoch(Math.max(saved.epoch, afterEpoch) + 1);
   writeClusterState(writer, {
     lineage: [...lineage, { epoch, startIndex: createLogIndex(saved.index + 1) }, { epoch, startIndex }],
     configuration: encodeConfiguration(configuration),

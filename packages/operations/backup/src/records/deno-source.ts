@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import type { DatabaseSync, SQLOutputValue } from "node:sqlite";
 import { pathToFileURL } from "node:url";
 import { bytesToHex, createWallMs, hexToBytes, KvorumError } from "@kvorum/base";
-import type { ValueEncoding } from "@kvorum/keyspace";
+import { encodingFromDeno, loadSqlite } from "./deno-format.ts";
 import type { SourcedRecord } from "./import-records.ts";
 import type { ImportedRecord } from "./record-line.ts";
 
@@ -13,9 +13,16 @@ export interface DenoPosition {
   readonly records: number;
 }
 
-/** @throws KvorumError invalid_argument — not a file that Deno KV wrote */
-export async function assertDenoFile(file: string): Promise<void> {
-  (await openDatabase(file)).close();
+/**
+ * The messages in the file's queue, waiting or being delivered.
+ * @throws KvorumError invalid_argument — not a file that Deno KV wrote
+ */
+export async function countDenoMessages(file: string): Promise<number> {
+  using database = await openDatabase(file);
+  // A file that `denokv pitr` made has no queue.
+  const tables = database.prepare("select name from sqlite_master where name in ('queue', 'queue_running')").all();
+  const counts = tables.map(({ name }) => Number(database.prepare(`select count(*) as n from ${name}`).get()?.n));
+  return counts.reduce((sum, count) => sum + count, 0);
 }
 
 /**
@@ -32,7 +39,7 @@ export async function* denoSource(
   for (const row of rowsAfter(database, hexToBytes(from?.after ?? ""))) {
     const record = recordFrom(row);
     records += 1;
-    yield { record, position: { after: bytesToHex(record.key), records } };
+    yield { record, versionstamp: String(row.versionstamp), position: { after: bytesToHex(record.key), records } };
   }
 }
 
@@ -43,13 +50,7 @@ const LOG_SUFFIX = "-wal";
  * directory. An existing write-ahead log belongs to a running or killed writer, and may hold the newest records.
  */
 async function openDatabase(file: string): Promise<DatabaseSync> {
-  // Loaded on demand, so that other commands start faster.
-  const { DatabaseSync } = await import("node:sqlite").catch((cause: unknown) => {
-    throw new KvorumError("invalid_config", `--from-deno needs node:sqlite, which Node ${process.version} lacks`, {
-      cause,
-      remedy: "run the command with Node 22 or newer",
-    });
-  });
+  const { DatabaseSync } = await loadSqlite("--from-deno");
   const url = pathToFileURL(file);
   const hasLog = existsSync(`${file}${LOG_SUFFIX}`);
   if (!hasLog) {
@@ -73,23 +74,15 @@ function rowsAfter(database: DatabaseSync, key: Uint8Array): Iterable<Row> {
   const columns = database.prepare("select name from pragma_table_info('kv')").all();
   // Early versions of Deno KV had no expiration.
   const expiry = columns.some(({ name }) => name === "expiration_ms") ? "expiration_ms" : "-1";
-  return database.prepare(`select k, v, v_encoding, ${expiry} as expiry from kv where k > ? order by k`).iterate(key);
+  // A versionstamp is the version in eight bytes, and two zero bytes.
+  const fields = `k, v, v_encoding, ${expiry} as expiry, printf('%016x0000', version) as versionstamp`;
+  return database.prepare(`select ${fields} from kv where k > ? order by k`).iterate(key);
 }
 
-/** As Deno KV numbers them. */
-const ENCODINGS: ReadonlyMap<SQLOutputValue | undefined, ValueEncoding> = new Map([
-  [1, "v8"],
-  [2, "le64"],
-  [3, "bytes"],
-]);
-
 function recordFrom({ k, v, v_encoding, expiry }: Row): ImportedRecord {
-  const encoding = ENCODINGS.get(v_encoding);
-  if (!(k instanceof Uint8Array && v instanceof Uint8Array) || encoding === undefined) {
-    throw new KvorumError(
-      "invalid_argument",
-      `--from-deno: a record of encoding ${v_encoding}, which this release does not know`,
-    );
+  const encoding = encodingFromDeno(v_encoding);
+  if (!(k instanceof Uint8Array && v instanceof Uint8Array)) {
+    throw new KvorumError("invalid_argument", "--from-deno: a record's key or value is not stored as bytes");
   }
   const expireAtMs = Number(expiry);
   return { key: k, value: { encoding, data: v }, ...(expireAtMs < 0 ? {} : { expireAtMs: createWallMs(expireAtMs) }) };

@@ -1,8 +1,8 @@
 // Writes records in sequential batches, in source order: a later line for the same key wins, and the written records
 // are always a prefix of the source. So an import can be restarted, or resumed from any reported position.
 // The next batch is parsed while one is in flight. Two in flight could be reordered by a retry.
-import { KvorumError } from "@kvorum/base";
-import { ATOMIC_WRITE_BYTES_MAX, ATOMIC_WRITE_KEY_BYTES_MAX } from "@kvorum/keyspace";
+import { assert, KvorumError } from "@kvorum/base";
+import { ATOMIC_WRITE_BYTES_MAX, ATOMIC_WRITE_KEY_BYTES_MAX, type Versionstamp } from "@kvorum/keyspace";
 import type { Mutation } from "@kvorum/kv";
 import type { Submitter } from "@kvorum/sdk";
 import { IMPORT_BATCH_RECORDS } from "../limits.ts";
@@ -44,6 +44,8 @@ class WriteBatch {
 /** A record, and the source position after it. */
 export interface SourcedRecord<Position> {
   readonly record: ImportedRecord;
+  /** The one that it has in the source, in hex. */
+  readonly versionstamp?: string | undefined;
   readonly position: Position;
 }
 
@@ -53,8 +55,10 @@ export interface ImportOptions<Position> {
   readonly timeoutMs: number;
   /** Aborted: what was read is written, and no more is read. */
   readonly signal: AbortSignal;
+  /** @param highest of the source's versionstamps up to the end of this write, in hex; "" if it has none */
+  readonly beforeWrite?: (highest: string) => Promise<void>;
   /** Everything up to `position` has been committed. */
-  readonly onWritten: (records: number, position: Position) => Promise<void>;
+  readonly onWritten: (records: number, position: Position, commit: Versionstamp) => Promise<void>;
 }
 
 /**
@@ -66,9 +70,9 @@ export async function importRecords<Position>(
   source: AsyncIterable<SourcedRecord<Position>>,
   options: ImportOptions<Position>,
 ): Promise<void> {
-  for await (const { mutations, position } of readAhead(batchesOf(source, options.signal))) {
-    await write(mutations, options);
-    await options.onWritten(mutations.length, position);
+  for await (const { mutations, position, highest } of readAhead(batchesOf(source, options.signal))) {
+    await options.beforeWrite?.(highest);
+    await options.onWritten(mutations.length, position, await write(mutations, options));
   }
 }
 
@@ -76,17 +80,24 @@ export async function importRecords<Position>(
 async function* batchesOf<Position>(
   source: AsyncIterable<SourcedRecord<Position>>,
   signal: AbortSignal,
-): AsyncGenerator<{ readonly mutations: readonly Mutation[]; readonly position: Position }, void> {
+): AsyncGenerator<
+  { readonly mutations: readonly Mutation[]; readonly position: Position; readonly highest: string },
+  void
+> {
   const batch = new WriteBatch();
+  let highest = "";
   let last: SourcedRecord<Position> | undefined;
   let failure: { readonly error: unknown } | undefined;
   try {
     for await (const next of signal.aborted ? [] : source) {
       if (last !== undefined && !batch.hasCapacityFor(next.record)) {
-        yield { mutations: batch.take(), position: last.position };
+        yield { mutations: batch.take(), position: last.position, highest };
       }
       batch.add(next.record);
       last = next;
+      if (next.versionstamp !== undefined && next.versionstamp > highest) {
+        highest = next.versionstamp;
+      }
       if (signal.aborted) {
         break;
       }
@@ -95,7 +106,7 @@ async function* batchesOf<Position>(
     failure = { error };
   }
   if (last !== undefined) {
-    yield { mutations: batch.take(), position: last.position };
+    yield { mutations: batch.take(), position: last.position, highest };
   }
   if (failure !== undefined && !signal.aborted) {
     throw failure.error;
@@ -105,7 +116,7 @@ async function* batchesOf<Position>(
 async function write<Position>(
   mutations: readonly Mutation[],
   { submitter, database, timeoutMs }: ImportOptions<Position>,
-): Promise<void> {
+): Promise<Versionstamp> {
   const outcome = await submitter.submit({
     kind: "commit",
     write: { commitId: null, checks: [], mutations, database },
@@ -114,6 +125,8 @@ async function write<Position>(
   if (outcome.kind === "failed") {
     throw new KvorumError(outcome.code, `writing ${mutations.length} records: ${outcome.message}`);
   }
+  assert(outcome.kind === "committed", `a write without checks is committed or fails, found ${outcome.kind}`);
+  return outcome.versionstamp;
 }
 
 /** The key of a mutation with a value counts twice. */

@@ -31,6 +31,7 @@ import { EXPIRE_AT_MS_MIN } from "../limits.ts";
 import { formFromKvUtils, isKvUtilsKey } from "./kv-utils-json.ts";
 
 const RECORDS_VERSION = 1;
+const VERSIONSTAMP_TEXT = /^[0-9a-f]{20}$/;
 
 export interface RecordsHeader {
   /** "": the default one. */
@@ -48,7 +49,7 @@ export interface ImportedRecord {
 
 export type RecordsLine =
   | { readonly kind: "header"; readonly header: RecordsHeader }
-  | { readonly kind: "record"; readonly record: ImportedRecord }
+  | { readonly kind: "record"; readonly record: ImportedRecord; readonly versionstamp?: string }
   | { readonly kind: "end"; readonly records: number };
 
 export function formatHeader({ database, prefix }: RecordsHeader): string {
@@ -85,7 +86,10 @@ export function parseRecordsLine(text: string): RecordsLine {
   }
   const record = recordFrom(document);
   validateAtomicWrite({ commitId: null, checks: [], mutations: [{ kind: "set", ...record }] });
-  return { kind: "record", record };
+  const { versionstamp } = document;
+  // A user's own records may have anything in this field.
+  const isStamped = typeof versionstamp === "string" && VERSIONSTAMP_TEXT.test(versionstamp);
+  return isStamped ? { kind: "record", record, versionstamp } : { kind: "record", record };
 }
 
 function parseObject(text: string): JsonObject {

@@ -53,6 +53,7 @@ export async function* textSource(
       const { offset, lines, checksum, isInArray } = position;
       yield {
         record: found.record,
+        versionstamp: found.versionstamp,
         position: { offset, lines, checksum, isInArray, records: summary.records, hasHeader },
       };
     }

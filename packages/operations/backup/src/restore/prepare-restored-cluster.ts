@@ -57,7 +57,7 @@ export function prepareRestoredStore(options: SourceAndTarget): Promise<Restored
   return restoreInto(options, async (backup, directory) => {
     await restoreDatacenter(
       { directory, identity: STORE_IDENTITY },
-      { backup, restore: drawRestore(backup, STORE_CONFIGURATION), signal: options.signal },
+      { backup, restore: drawRestore(backup.header.index, STORE_CONFIGURATION), signal: options.signal },
     );
     return backup;
   });

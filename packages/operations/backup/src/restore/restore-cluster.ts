@@ -48,7 +48,7 @@ export interface RestoreOptions {
 export async function restoreCluster({ backup, record, signal, onProgress }: RestoreOptions): Promise<void> {
   const { topology } = record;
   const members = datacentersOf(topology).map((datacenter) => ({ datacenter, region: regionOf(topology, datacenter) }));
-  const restore = drawRestore(backup, {
+  const restore = drawRestore(backup.header.index, {
     voters: votersOf(topology),
     outgoing: [],
     learners: learnersOf(topology),
@@ -72,8 +72,8 @@ export async function restoreCluster({ backup, record, signal, onProgress }: Res
   }
 }
 
-/** Chosen once for all nodes. */
-export function drawRestore({ header: { index } }: RestoreSource, configuration: Restore["configuration"]): Restore {
+/** Chosen once for all nodes. @param index the last one of the restored state */
+export function drawRestore(index: number, configuration: Restore["configuration"]): Restore {
   const range = Math.floor((LOG_INDEX_MAX - index) * RESTORE_SKIP_SHARE);
   return { startIndex: createLogIndex(index + 2 + randomInt(Math.max(1, range))), atMs: Date.now(), configuration };
 }

@@ -1,0 +1,306 @@
+// A KV Connect client that can only read, for importing from Deno Deploy or denokv. The protocol has two steps: the metadata exchange
+// trades the user's token for an endpoint and a data token that expires, and the endpoint serves pages. Each page is a snapshot, but
+// a scan is not.
+import { setTimeout as delay } from "node:timers/promises";
+import { bytesToHex, compareBytes, KvorumError, successorOf } from "@kvorum/base";
+import { type EncodedValue, type KeyRange, VERSIONSTAMP_BYTES } from "@kvorum/keyspace";
+import { encodeReadRequest, findReadAnswer, type ReadEntry } from "@kvorum/kv-connect/datapath";
+import { excerpt } from "@kvorum/sdk/typed-json";
+import { z } from "zod";
+import {
+  REMOTE_ATTEMPTS_MAX,
+  REMOTE_PAGE_RECORDS,
+  REMOTE_REJECTIONS_MAX,
+  REMOTE_RETRY_AFTER_MS_MAX,
+  REMOTE_RETRY_MS,
+  REMOTE_RETRY_MS_MAX,
+} from "../limits.ts";
+import { encodingFromDeno } from "../records/deno-format.ts";
+import { type Answer, postOnce } from "./post-once.ts";
+import { HEADER_WORD, resolveReadUrl, type Source, withoutSecrets } from "./source-access.ts";
+
+export interface RemoteOptions {
+  readonly source: Source;
+  /** Of one request. */
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal;
+  readonly onRetry: (problem: string, pauseMs: number) => void;
+  /** Default: waits in real time. */
+  readonly pause?: (durationMs: number) => Promise<void>;
+}
+
+export interface RemoteEntry {
+  readonly key: Uint8Array;
+  readonly value: EncodedValue;
+  /** In hex. */
+  readonly versionstamp: string;
+}
+
+interface Endpoint {
+  readonly url: URL;
+  readonly token: string;
+  readonly version: number;
+  readonly expiresAtMs: number;
+}
+
+/** A failure that a retry may overcome. */
+interface Transient {
+  readonly ok: false;
+  readonly problem: string;
+  readonly retryAfterMs?: number;
+  readonly isTokenRejected?: true;
+}
+
+type Attempt<T> = { readonly ok: true; readonly value: T } | Transient;
+
+/** Version 1 does not say whether a read was strong. */
+const VERSIONS = [2, 3];
+const SR_READ_DISABLED = 2;
+const URL_REMEDY = "use the URL that Deno.openKv() takes; on Deno Deploy it ends in /databases/ID/connect";
+
+const metadataSchema = z.object({
+  version: z.number().refine((version) => VERSIONS.includes(version)),
+  databaseId: z.string().regex(HEADER_WORD),
+  token: z.string().regex(HEADER_WORD),
+  expiresAt: z.string(),
+  endpoints: z.array(z.object({ url: z.string(), consistency: z.string() })),
+});
+
+export class RemoteDatabase {
+  readonly #options: RemoteOptions;
+  /** Null: the next read begins with a metadata exchange. */
+  #endpoint: Endpoint | null = null;
+  /** Empty until the first exchange has succeeded. */
+  #databaseId = "";
+  #dataToken = "";
+
+  /**
+   * Reads no record.
+   * @throws KvorumError unauthenticated, permission_denied — the token; invalid_argument — the URL; unreachable; the signal's reason
+   */
+  static async connect(options: RemoteOptions): Promise<RemoteDatabase> {
+    const database = new RemoteDatabase(options);
+    await database.#retry(() => database.#provideEndpoint());
+    return database;
+  }
+
+  private constructor(options: RemoteOptions) {
+    this.#options = options;
+  }
+
+  get databaseId(): string {
+    return this.#databaseId;
+  }
+
+  /** The records of a range by strong reads, in the order of the keys. @throws as `connect` */
+  async *pages({ start, end }: KeyRange): AsyncGenerator<readonly RemoteEntry[], void> {
+    for (let next = start; compareBytes(next, end) < 0; ) {
+      const range = { start: next, end };
+      const page = await this.#retry(() => this.#read(range));
+      const last = page.at(-1);
+      // Only an empty page proves the end, since a server may limit the size of a response.
+      if (last === undefined) {
+        return;
+      }
+      yield page;
+      next = successorOf(last.key);
+    }
+  }
+
+  async #retry<T>(attempt: () => Promise<Attempt<T>>): Promise<T> {
+    const { signal, onRetry, pause = (ms) => delay(ms, undefined, { signal }) } = this.#options;
+    for (let attempts = 1, rejections = 0; ; attempts++) {
+      const result = await attempt();
+      if (result.ok) {
+        return result.value;
+      }
+      const { problem, retryAfterMs = 0, isTokenRejected = false } = result;
+      rejections = isTokenRejected ? rejections + 1 : 0;
+      if (rejections === REMOTE_REJECTIONS_MAX) {
+        const remedy = "check that the token in DENO_KV_ACCESS_TOKEN may read this database";
+        throw this.#error("permission_denied", `rejects the data tokens that it issues: ${problem}`, remedy);
+      }
+      if (retryAfterMs > REMOTE_RETRY_AFTER_MS_MAX) {
+        const text = `asks to wait for ${Math.ceil(retryAfterMs / 1_000)} s: ${problem}`;
+        throw this.#error("resource_exhausted", text, "check the source's quota, and try again later");
+      }
+      if (attempts === REMOTE_ATTEMPTS_MAX) {
+        const text = `failed ${attempts} times in a row, the last time with: ${problem}`;
+        throw this.#error("unreachable", text, "check the source and the network, and try again");
+      }
+      if (rejections !== 1) {
+        const pauseMs = Math.max(retryAfterMs, Math.min(REMOTE_RETRY_MS * 2 ** (attempts - 1), REMOTE_RETRY_MS_MAX));
+        onRetry(problem, pauseMs);
+        await pause(pauseMs);
+      }
+    }
+  }
+
+  async #provideEndpoint(): Promise<Attempt<Endpoint>> {
+    if (this.#endpoint !== null && Date.now() < this.#endpoint.expiresAtMs) {
+      return { ok: true, value: this.#endpoint };
+    }
+    const { url, accessToken } = this.#options.source;
+    const headers = { authorization: `Bearer ${accessToken}`, "content-type": "application/json" };
+    const answer = await this.#post(url, headers, Buffer.from(JSON.stringify({ supportedVersions: VERSIONS })));
+    if (!answer.ok) {
+      return answer;
+    }
+    if (answer.value.status !== 200) {
+      throw this.#refusalOf(answer.value);
+    }
+    this.#endpoint = this.#endpointFrom(answer.value.body.toString());
+    return { ok: true, value: this.#endpoint };
+  }
+
+  #endpointFrom(text: string): Endpoint {
+    const metadata = findMetadata(text);
+    const strong = metadata?.endpoints.find(({ consistency }) => consistency === "strong");
+    if (metadata === undefined || strong === undefined) {
+      // The response is not quoted, since it may hold a data token.
+      const problem = `is not a KV Connect URL: its response is not the metadata of version ${VERSIONS.join(" or ")}`;
+      throw this.#error("invalid_argument", problem, URL_REMEDY);
+    }
+    const { databaseId, token, version, expiresAt } = metadata;
+    if (this.#databaseId !== "" && this.#databaseId !== databaseId) {
+      throw this.#error("data_mismatch", "now leads to another database", "import it into an empty target");
+    }
+    this.#databaseId = databaseId;
+    this.#dataToken = token;
+    const url = resolveReadUrl(this.#options.source, { url: strong.url, token });
+    return { url, token, version, expiresAtMs: Date.parse(expiresAt) };
+  }
+
+  #refusalOf(answer: Answer): KvorumError {
+    const { status, headers } = answer;
+    if (status === 401) {
+      const remedy = "set it to a current token of the source; for Deno Deploy, a personal or an organization token";
+      return this.#error("unauthenticated", "rejects the token in DENO_KV_ACCESS_TOKEN (HTTP 401)", remedy);
+    }
+    if (status === 403) {
+      const remedy = "check the database's id in the URL, and that the token belongs to its owner";
+      return this.#error("permission_denied", "denies the token in DENO_KV_ACCESS_TOKEN access (HTTP 403)", remedy);
+    }
+    if (status >= 300 && status < 400) {
+      const problem = `redirects to ${this.#quote(headers.get("location") ?? "nowhere")}, where the token was not sent`;
+      return this.#error("invalid_argument", problem, "if you trust that URL, import from it");
+    }
+    return (status === 400 || status === 404) && !isWebPage(answer)
+      ? this.#error(
+          "invalid_argument",
+          `names no database: ${this.#describe(answer)}`,
+          `check the database's id; ${URL_REMEDY}`,
+        )
+      : this.#error("invalid_argument", `is not a KV Connect URL: ${this.#describe(answer)}`, URL_REMEDY);
+  }
+
+  async #read(range: KeyRange): Promise<Attempt<readonly RemoteEntry[]>> {
+    const endpoint = await this.#provideEndpoint();
+    if (!endpoint.ok) {
+      return endpoint;
+    }
+    const { url, token, version } = endpoint.value;
+    const headers = {
+      authorization: `Bearer ${token}`,
+      "content-type": "application/x-protobuf",
+      "x-denokv-database-id": this.#databaseId,
+      "x-denokv-version": `${version}`,
+    };
+    const answer = await this.#post(url, headers, encodeReadRequest({ ...range, limit: REMOTE_PAGE_RECORDS }));
+    const result = answer.ok ? this.#pageFrom(answer.value, range) : answer;
+    if (!result.ok && answer.ok) {
+      // The server may name another endpoint or token now.
+      this.#endpoint = null;
+    }
+    return result;
+  }
+
+  #pageFrom(answer: Answer, range: KeyRange): Attempt<readonly RemoteEntry[]> {
+    if (answer.status === 401 || answer.status === 403) {
+      return { ok: false, problem: `HTTP ${answer.status}`, isTokenRejected: true };
+    }
+    if (answer.status !== 200) {
+      throw this.#error("invalid_argument", `refuses a read: ${this.#describe(answer)}`);
+    }
+    const output = findReadAnswer(answer.body);
+    if (output?.readDisabled === true || output?.status === SR_READ_DISABLED) {
+      return { ok: false, problem: "reads are disabled" };
+    }
+    const [only, ...others] = output?.ranges ?? [];
+    if (only === undefined || others.length > 0 || !isPageOf(range, only.values)) {
+      return { ok: false, problem: "a response is not a page of the requested records" };
+    }
+    if (output?.readIsStronglyConsistent !== true) {
+      const remedy = "use the URL of the database's primary; on kvorum, one without /eventual";
+      throw this.#error("invalid_argument", "serves only eventual reads, which may lack the latest writes", remedy);
+    }
+    const value = only.values.map(({ key, value: data, encoding, versionstamp }) => ({
+      key,
+      value: { encoding: encodingFromDeno(encoding), data },
+      versionstamp: bytesToHex(versionstamp),
+    }));
+    return { ok: true, value };
+  }
+
+  async #post(url: URL, headers: Readonly<Record<string, string>>, body: Uint8Array): Promise<Attempt<Answer>> {
+    const { timeoutMs, signal } = this.#options;
+    const answer = await postOnce({ url, headers, body, timeoutMs, signal });
+    if (answer.kind === "none") {
+      const problem = this.#quote(answer.problem);
+      // A mistyped URL should not cost a minute of retries.
+      if (!answer.isCut && this.#databaseId === "") {
+        const remedy = "check the URL; for a private CA, put the path of its certificate in NODE_EXTRA_CA_CERTS";
+        throw this.#error("unreachable", `cannot be reached: ${problem}`, remedy);
+      }
+      return { ok: false, problem };
+    }
+    // A web server that does not know POST answers 501.
+    const isTransient =
+      answer.status === 408 || answer.status === 429 || (answer.status >= 500 && answer.status !== 501);
+    return isTransient
+      ? { ok: false, problem: this.#describe(answer), retryAfterMs: retryAfterMsOf(answer.headers) }
+      : { ok: true, value: answer };
+  }
+
+  #describe(answer: Answer): string {
+    const text = isWebPage(answer) ? "a web page" : this.#quote(answer.body.toString());
+    return `HTTP ${answer.status}${text === "" ? "" : `, ${text}`}`;
+  }
+
+  /** A server may repeat a token in its error. */
+  #quote(text: string): string {
+    const secrets = [this.#options.source.accessToken, this.#dataToken];
+    return excerpt(withoutSecrets(text, secrets).replace(/\s+/g, " ").trim());
+  }
+
+  #error(code: KvorumError["code"], problem: string, remedy = ""): KvorumError {
+    return new KvorumError(code, `--from-deno: ${this.#options.source.name} ${problem}`, { remedy });
+  }
+}
+
+function findMetadata(text: string): z.output<typeof metadataSchema> | undefined {
+  try {
+    return metadataSchema.parse(JSON.parse(text));
+  } catch {
+    return undefined;
+  }
+}
+
+function isWebPage({ headers }: Answer): boolean {
+  return headers.get("content-type")?.includes("html") === true;
+}
+
+/** A server that ignored the range would make a scan skip records, or never end. */
+function isPageOf({ start, end }: KeyRange, entries: readonly ReadEntry[]): boolean {
+  return entries.every(({ key, versionstamp }, i) => {
+    const previous = entries[i - 1]?.key;
+    const isAscending = previous === undefined ? compareBytes(start, key) <= 0 : compareBytes(previous, key) < 0;
+    return isAscending && compareBytes(key, end) < 0 && versionstamp.length === VERSIONSTAMP_BYTES;
+  });
+}
+
+/** The header has seconds or a date. 0 if it is absent or has neither. */
+function retryAfterMsOf(headers: Headers): number {
+  const text = headers.get("retry-after") ?? "";
+  return (/^\d+$/.test(text) ? Number(text) * 1_000 : Date.parse(text) - Date.now()) || 0;
+}
