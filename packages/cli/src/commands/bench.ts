@@ -11,7 +11,7 @@ import { CliCommand, integerBetween } from "../input/options.ts";
 import { BENCH_RECORDS_MAX, DAY_MS } from "../limits.ts";
 import { formatTable } from "../output/table.ts";
 
-const PARTS = ["cluster", "kv-connect", "embedded", "growth", "tls", "bulk"] as const;
+const PARTS = ["cluster", "kv-connect", "embedded", "growth", "tls", "bulk", "import"] as const;
 type Part = (typeof PARTS)[number];
 
 /** How long each takes, and with --quick. */
@@ -22,14 +22,15 @@ const MINUTES: Readonly<Record<Part, readonly [full: number, quick: number]>> = 
   growth: [4, 2],
   tls: [3, 1],
   bulk: [1, 1],
+  import: [4, 1],
 };
 
-/** The options that apply to one part only. */
+/** The options that apply to some parts only. */
 const PART_OPTIONS = [
-  { key: "chart", flag: "--chart", part: "growth" },
-  { key: "large", flag: "--large", part: "growth" },
-  { key: "goClient", flag: "--go-client", part: "cluster" },
-  { key: "records", flag: "--records", part: "bulk" },
+  { key: "chart", flag: "--chart", parts: ["growth"] },
+  { key: "large", flag: "--large", parts: ["growth"] },
+  { key: "goClient", flag: "--go-client", parts: ["cluster"] },
+  { key: "records", flag: "--records", parts: ["bulk", "import"] },
 ] as const;
 
 interface MeasureOptions extends GrowthBenchOptions {
@@ -53,7 +54,7 @@ export function createBenchCommand(context: CliContext): Command {
         "[part]",
         "what to measure: cluster (the SDK against three datacenters), kv-connect (a Deno program against one " +
           "datacenter), embedded (the in-process store), growth (how costs grow with size), tls (the cost of TLS), " +
-          "or bulk (import, backup and export)",
+          "bulk (import, backup and export), or import (from a KV Connect URL, compared with a file)",
       )
         .choices(PARTS)
         .default("cluster"),
@@ -64,7 +65,7 @@ export function createBenchCommand(context: CliContext): Command {
     .option("--go-client", "cluster: also measure etcd with its own Go client; needs Go")
     .option(
       "--records <count>",
-      "bulk: the number of records; repeat it for a growth curve (default: 200000, with --quick 50000)",
+      "bulk, import: the number of records; repeat it for a growth curve (default: 200000 and 1000000, with --quick 50000 and 100000)",
       (text: string, counts: readonly number[] = []) => [...counts, integerBetween(1, BENCH_RECORDS_MAX)(text)],
     )
     .sharedOptions("json")
@@ -82,9 +83,14 @@ export function createBenchCommand(context: CliContext): Command {
 async function runBenchCommand(context: CliContext, part: Part, options: BenchCommandOptions): Promise<void> {
   await runInterruptible(context, options, async (interruption) => {
     const { quick = false, large = false, goClient = false, records: recordCounts = [], chart } = options;
-    const misplaced = PART_OPTIONS.find((option) => option.part !== part && options[option.key] !== undefined);
+    const misplaced = PART_OPTIONS.find(
+      (option) => !option.parts.some((it) => it === part) && options[option.key] !== undefined,
+    );
     if (misplaced !== undefined) {
-      throw new KvorumError("invalid_argument", `${misplaced.flag} is for \`kvorum bench ${misplaced.part}\``);
+      throw new KvorumError(
+        "invalid_argument",
+        `${misplaced.flag} is for \`kvorum bench ${misplaced.parts.join("` or `kvorum bench ")}\``,
+      );
     }
     const chartFile = chart === undefined ? null : openOutputFile(resolveOutputPath(context.directory, chart), "w");
     context.stderr.write(`this takes about ${counted(MINUTES[part][quick ? 1 : 0], "minute")}\n`);
@@ -99,6 +105,7 @@ async function runBenchCommand(context: CliContext, part: Part, options: BenchCo
 
 async function measure(part: Part, options: MeasureOptions, chartFile: OutputFile | null): Promise<BenchReport> {
   const bench = await import("@kvorum/bench");
+  const cliProgram = mustExist(process.argv[1], "the path of this program");
   switch (part) {
     case "cluster":
       return await bench.runBench(options);
@@ -109,10 +116,9 @@ async function measure(part: Part, options: MeasureOptions, chartFile: OutputFil
     case "tls":
       return await bench.runTlsBench({ ...options, writeCertificates });
     case "bulk":
-      return await bench.runBulkBench({
-        ...options,
-        cliProgram: mustExist(process.argv[1], "the path of this program"),
-      });
+      return await bench.runBulkBench({ ...options, cliProgram });
+    case "import":
+      return await bench.runImportBench({ ...options, cliProgram });
     case "growth": {
       const curves = await bench.runGrowthBench(options);
       chartFile?.stream.write(bench.growthPage(curves));

@@ -5,6 +5,7 @@ export { runEmbeddedBench } from "./embedded/run-embedded-bench.ts";
 export { growthReport } from "./growth/growth-curve.ts";
 export { growthPage } from "./growth/growth-page.ts";
 export { type GrowthBenchOptions, runGrowthBench } from "./growth/run-growth-bench.ts";
+export { runImportBench } from "./kv-connect/run-import-bench.ts";
 export { runKvConnectBench } from "./kv-connect/run-kv-connect-bench.ts";
 export { runBench } from "./run-bench.ts";
 export { runBulkBench } from "./run-bulk-bench.ts";

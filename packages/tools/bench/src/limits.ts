@@ -90,6 +90,14 @@ export const BULK_QUICK_RECORDS = 50_000;
 /** Random bytes in such a record: in base64, they make its line about 1 kB long. */
 export const BULK_RANDOM_BYTES = 690;
 
+/** Records of the import by URL, unless the user sets a count. */
+export const IMPORT_FULL_RECORDS = 1_000_000;
+export const IMPORT_QUICK_RECORDS = 100_000;
+/** Interleaved imports from each source: odd, since the median is reported. */
+export const IMPORT_ROUNDS = 3;
+/** How often the heap of an import is collected and measured, in ms. */
+export const HEAP_SAMPLE_INTERVAL_MS = 250;
+
 /** Pause between windows, so that the backlog of one is not measured in the next. */
 export const SETTLE_MS = 100;
 /** Startup timeout for three etcd nodes, in ms: several elections on a busy machine. */

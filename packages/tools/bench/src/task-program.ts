@@ -20,7 +20,7 @@ async function perform(task: Task): Promise<TaskResults[Task["kind"]]> {
     case "echo_server":
       return startEchoServer();
     case "reference_server":
-      return startReferenceServer(task.directory);
+      return startReferenceServer(task);
     case "echo":
       return measureEcho(task);
     case "open_store":

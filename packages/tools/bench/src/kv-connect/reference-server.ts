@@ -1,6 +1,7 @@
-// The baseline for KV Connect: the Deno KV reference engine on a file, behind a minimal KV Connect server (HTTP/2
+// The baseline for KV Connect: the Deno KV reference engine on a file, behind a minimal KV Connect server (HTTP
 // without TLS, authentication or input validation). Data path bytes pass to and from the engine unchanged.
 
+import { createServer as createHttp1Server, type IncomingMessage, type ServerResponse } from "node:http";
 import { createServer, type IncomingHttpHeaders, type ServerHttp2Stream } from "node:http2";
 import { createRequire } from "node:module";
 import { join } from "node:path";
@@ -18,17 +19,28 @@ type Call = (request: Uint8Array) => Promise<Uint8Array>;
 /** Outlasts the process, so that a client never has to refresh. */
 const VALID_UNTIL = "2999-01-01T00:00:00Z";
 
+/** The engine's file in the server's directory. */
+export const REFERENCE_FILE = "reference.sqlite";
+
+export interface ReferenceOptions {
+  readonly directory: string;
+  /** Deno speaks only HTTP/2, and Node's `fetch` only HTTP/1.1. */
+  readonly protocol: "http1" | "http2";
+}
+
 /** Serves on a free port of loopback for as long as the process lives. @returns the URL to open */
-export function startReferenceServer(directory: string): Promise<string> {
+export function startReferenceServer({ directory, protocol }: ReferenceOptions): Promise<string> {
   const engine = createRequire(import.meta.url)(REFERENCE_PACKAGE) as ReferenceEngine;
-  const database = engine.open(join(directory, "reference.sqlite"), undefined, false);
+  const database = engine.open(join(directory, REFERENCE_FILE), undefined, false);
   const calls: Readonly<Record<string, Call>> = {
     "/": () => Promise.resolve(metadata()),
     "/data/snapshot_read": (request) => engine.snapshotRead(database, request, false),
     "/data/atomic_write": (request) => engine.atomicWrite(database, request, false),
   };
-  const server = createServer();
-  server.on("stream", (stream, headers) => void answer(stream, headers, calls));
+  const server =
+    protocol === "http2"
+      ? createServer().on("stream", (stream, headers) => void answer(stream, headers, calls))
+      : createHttp1Server((request, response) => void answerHttp1(request, response, calls));
   return new Promise((resolve, reject) => {
     server.once("error", reject);
     server.listen(0, "127.0.0.1", () => {
@@ -56,8 +68,22 @@ async function answer(
     return;
   }
   const body = await call(Buffer.concat(chunks));
-  stream.respond({ ":status": 200, "content-type": path === "/" ? "application/json" : "application/x-protobuf" });
+  stream.respond({ ":status": 200, "content-type": contentTypeOf(path) });
   stream.end(body);
+}
+
+async function answerHttp1(
+  request: IncomingMessage,
+  response: ServerResponse,
+  calls: Readonly<Record<string, Call>>,
+): Promise<void> {
+  const { url: path = "" } = request;
+  const body = await calls[path]?.(Buffer.concat(await request.toArray()));
+  response.writeHead(body === undefined ? 404 : 200, { "content-type": contentTypeOf(path) }).end(body);
+}
+
+function contentTypeOf(path: string): string {
+  return path === "/" ? "application/json" : "application/x-protobuf";
 }
 
 function metadata(): Uint8Array {

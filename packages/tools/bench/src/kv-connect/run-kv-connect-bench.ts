@@ -42,7 +42,7 @@ export async function runKvConnectBench(options: BenchOptions): Promise<BenchRep
       const rounds = await measureRounds(options, kvorum, null);
       return sideBySideReport(rounds, { beside: BESIDE, skipped: [NO_REFERENCE] });
     }
-    await using server = await startTask({ kind: "reference_server", directory }, signal);
+    await using server = await startTask({ kind: "reference_server", directory, protocol: "http2" }, signal);
     using reference = startDenoProgram(deno, { path: server.result, accessToken: "any" }, signal);
     return sideBySideReport(await measureRounds(options, kvorum, reference), { beside: BESIDE, skipped: [] });
   });

@@ -15,7 +15,7 @@ export type Task =
   /** Keeps serving after it has responded. */
   | { readonly kind: "echo_server" }
   /** The same. */
-  | { readonly kind: "reference_server"; readonly directory: string }
+  | { readonly kind: "reference_server"; readonly directory: string; readonly protocol: "http1" | "http2" }
   | ({ readonly kind: "echo"; readonly address: string } & Windows)
   /** Opens the existing embedded store in the directory. */
   | { readonly kind: "open_store"; readonly directory: string };
