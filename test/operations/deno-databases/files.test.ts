@@ -2,8 +2,9 @@
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { openKv as openDenoKv } from "@deno/kv";
 import { openKv } from "@kvorum/embedded";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { type UpDocument, Workplace } from "../../support/kvorum.ts";
+import { ProtectedCluster } from "../../support/protected-cluster.ts";
 import { Project } from "./project.ts";
 
 const STORE = ["--embedded", "store"];
@@ -99,6 +100,23 @@ test("backup and restore carry the versionstamps into a cluster, which an import
   expect(await workplace.json("set", "[1]", "1")).toMatchObject({ versionstamp: expect.stringMatching(/^0102/) });
   const { stdout } = await workplace.pipe(line(0, "02000000000000010000"), "import", "--database", "b", "--json");
   expect(JSON.parse(stdout)).toMatchObject({ ok: true, outOfOrder: { target: expect.stringMatching(/^0102/) } });
+});
+
+test("a protected cluster: a token that cannot read still imports, and HTTPS needs a trusted certificate", async () => {
+  const topology = { name: "one", primaryRegion: "us-east4", regions: [{ region: "us-east4", datacenters: ["one"] }] };
+  await using cluster = await ProtectedCluster.start({ topology });
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { token } = await cluster.json<{ token: string }>("token", "add", "writer", "--rights", "write");
+  writeFileSync(cluster.path("all.ndjson"), line(0));
+  vi.stubEnv("KVORUM_TOKEN", token);
+  expect(await cluster.json("import", "all.ndjson")).toEqual({ ok: true, records: 1, otherRecords: null });
+
+  const project = new Project();
+  project.token = cluster.access.accessToken;
+  const words = ["import", "--from-deno", `https://${cluster.addressOf("one", "httpPort")}`, ...STORE];
+  expect(await project.run(...words)).toMatchObject({ exitCode: 3, stderr: expect.stringContaining("certificate") });
+  vi.stubEnv("NODE_EXTRA_CA_CERTS", cluster.path("secrets", "ca.crt"));
+  expect(await project.json(...words)).toMatchObject({ records: 1, verified: true });
 });
 
 test("export --to-deno: Deno and denokv's engine open the file, and its queue works", async () => {

@@ -14,7 +14,7 @@ import {
 import { counted, formatDuration, formatExactMs, isTransient, KvorumError, shellWord } from "@kvorum/base";
 import type { Key } from "@kvorum/keyspace";
 import { environment } from "@kvorum/runtime";
-import { encodeJsonValue } from "@kvorum/sdk/typed-json";
+import { encodeJsonValue, excerpt } from "@kvorum/sdk/typed-json";
 import { formatKey } from "@kvorum/sdk/value-text";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { CommandReport } from "../frame/run-command.ts";
@@ -114,7 +114,10 @@ async function copyAndCompare(context: CliContext, job: Job): Promise<CommandRep
       describeScan(differences, verify),
     ]);
   } catch (error) {
-    throw error instanceof KvorumError && writer.isKept ? withResumeAdvice(error) : error;
+    if (target.state?.lastCommit === undefined && !isResumable(error)) {
+      await writer.remove();
+    }
+    throw isResumable(error) && writer.isKept ? withResumeAdvice(KvorumError.from(error)) : error;
   }
 }
 
@@ -174,11 +177,15 @@ async function scanAgain(context: CliContext, job: Job, copy: RemoteImport): Pro
   }
 }
 
-function withResumeAdvice(error: KvorumError): KvorumError {
-  const { code, message, remedy, details, cause } = error;
-  const isResumable = isTransient(code) || code === "unauthenticated" || code === "disk_full";
+/** Whether time, a new token or free space can remove the cause. */
+function isResumable(error: unknown): boolean {
+  const { code } = KvorumError.from(error);
+  return isTransient(code) || code === "unauthenticated" || code === "disk_full";
+}
+
+function withResumeAdvice({ code, message, remedy, details, cause }: KvorumError): KvorumError {
   const advice = `${remedy}\nto continue, run the same command with --resume`;
-  return isResumable ? new KvorumError(code, message, { remedy: advice, details, cause }) : error;
+  return new KvorumError(code, message, { remedy: advice, details, cause });
 }
 
 /** A transfer over the internet may take an hour, so a log gets lines too. */
@@ -233,7 +240,7 @@ function describeScan(differences: Differences | null, verify: boolean): Finding
 }
 
 function nameOf(prefix: PrefixCount["prefix"]): string {
-  return prefix === null ? "(all others)" : formatKey(prefix);
+  return prefix === null ? "(all others)" : excerpt(formatKey(prefix));
 }
 
 function documentOf(count: PrefixCount): Omit<PrefixCount, "prefix"> & { readonly prefix: unknown } {

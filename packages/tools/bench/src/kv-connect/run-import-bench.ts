@@ -103,7 +103,7 @@ async function compare(deno: string, job: Job): Promise<readonly BenchRow[]> {
     rowOf({
       name: `by URL, ${size}, CPU time`,
       unit: "ms",
-      value: mustExist(medianOf(rounds.map((round) => round.url.cpuMs)), "the median of the rounds"),
+      value: mustExist(medianOf(rounds.map((round) => round.url.cpuMs)) ?? undefined, "the median of the rounds"),
       floor: medianOf(rounds.map((round) => round.file.cpuMs)),
     }),
     rowOf({
