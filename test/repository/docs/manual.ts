@@ -1,7 +1,8 @@
 // A manual, today's or an earlier release's, as pages of steps, and the place in which a page is followed.
 import { Workplace } from "../../support/kvorum.ts";
 import { ProtectedCluster } from "../../support/protected-cluster.ts";
-import type { ManualRules } from "./page-rules.ts";
+import { provideDeployedApplication } from "./deployed-application.ts";
+import type { ManualRules, PageRules } from "./page-rules.ts";
 import { type CommandStep, type Step, stepsOf, withoutDocker } from "./page-steps.ts";
 import { Terminal } from "./terminal.ts";
 
@@ -46,12 +47,17 @@ export function pagesOf(
 /** A terminal in an empty project, beside the cluster that the page assumes. `resources` closes both. */
 export async function openTerminal(
   resources: AsyncDisposableStack,
-  { hasHosts = false, checkout }: { readonly hasHosts?: boolean | undefined; readonly checkout?: string | undefined },
+  {
+    hasHosts = false,
+    hasDeployedApplication = false,
+    checkout,
+  }: PageRules & { readonly checkout?: string | undefined },
 ): Promise<Terminal> {
   const workplace = hasHosts
     ? resources.use(await ProtectedCluster.start({ topology: HOSTS })).workplace
     : resources.use(new Workplace());
-  return resources.use(Terminal.withClone(workplace.directory, checkout));
+  const variables = hasDeployedApplication ? await provideDeployedApplication(resources, workplace.directory) : {};
+  return resources.use(Terminal.withClone(workplace.directory, checkout, variables));
 }
 
 export function isCommand(step: Step): step is CommandStep {

@@ -24,6 +24,8 @@ export interface PageRules {
   readonly setup?: string;
   /** The page assumes a cluster with TLS and tokens, described by ours.json and topology.yaml. */
   readonly hasHosts?: boolean;
+  /** The page assumes a hosted database of Deno KV, its application, and a machine on which the reader is root. */
+  readonly hasDeployedApplication?: boolean;
   readonly rules?: readonly Rule[];
 }
 
@@ -74,6 +76,20 @@ export const PAGE_RULES: Readonly<Record<string, PageRules>> = {
     setup: `${NOTES}
       echo 'Deno.test("get", async () => { using kv = await Deno.openKv(); await kv.get(["a"]); });' > get.test.ts`,
     rules: [{ command: "adversary on", before: "kvorum up --detach" }],
+  },
+  "docs/guides/leave-deno-deploy.md": {
+    hasDeployedApplication: true,
+    rules: [
+      { command: "deno run", ready: /Listening/ },
+      { command: "sudo cp", after: "listen-on-loopback" },
+      { command: "systemctl", ready: /leader_seen|serving_begun/ },
+      { command: "token add", isRetried: true },
+      { command: ":7400", replace: ["7400", "$GRPC_PORT"] },
+      {
+        command: "--to-deno",
+        after: `deno eval --unstable-kv 'console.log(await (await Deno.openKv("kv.sqlite3")).get(["users", 7]))' | grep 'user 7'`,
+      },
+    ],
   },
   "docs/guides/races.md": {
     setup: `${NOTES}

@@ -69,7 +69,7 @@ export class Terminal implements AsyncDisposable {
   }
 
   /** Links this clone, or another built checkout, into an empty project. */
-  static withClone(project: string, checkout?: string): Terminal {
+  static withClone(project: string, checkout?: string, variables: NodeJS.ProcessEnv = {}): Terminal {
     const program = checkout === undefined ? KVORUM : join(checkout, "packages", "kvorum", "dist", "kvorum.js");
     const kvorum = `exec "${process.execPath}" "${program}" "$@"`;
     const bin = join(project, "node_modules", ".bin");
@@ -84,6 +84,7 @@ export class Terminal implements AsyncDisposable {
       XDG_STATE_HOME: join(project, ".state"),
       NO_COLOR: "1",
       no_proxy: "127.0.0.1",
+      ...variables,
     };
     return new Terminal(project, { environment });
   }

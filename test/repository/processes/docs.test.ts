@@ -49,7 +49,7 @@ function defineTests({ path: page, steps, skipped }: Page): void {
   if (steps.length > 0) {
     test(`docs: ${page} works as it is written`, options, async () => {
       await using resources = new AsyncDisposableStack();
-      await followPage(page, steps, await openTerminal(resources, { hasHosts: PAGE_RULES[page]?.hasHosts }));
+      await followPage(page, steps, await openTerminal(resources, PAGE_RULES[page] ?? {}));
     });
   }
 }

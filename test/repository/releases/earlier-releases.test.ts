@@ -145,6 +145,6 @@ async function follow({ rules }: Release, { path, steps }: Page, verify: Verify)
     return [{ kind: "command", command, sample: "", verify: (job) => verify({ ...step, command }, position, job) }];
   });
   await using resources = new AsyncDisposableStack();
-  const terminal = await openTerminal(resources, { hasHosts: rules.PAGE_RULES[path]?.hasHosts, checkout: RECORDED });
+  const terminal = await openTerminal(resources, { ...rules.PAGE_RULES[path], checkout: RECORDED });
   await followPage(path, unworded, terminal, rules);
 }

@@ -1,0 +1,60 @@
+// What the guide for leaving Deno Deploy assumes: a hosted database, its application, and a machine with kvorum and systemd.
+// The database is on loopback, and the machine's root directory is `root` in the project.
+import { execFileSync } from "node:child_process";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { findFreePorts } from "@kvorum/launchers";
+import { HostedDatabase, SOURCE_TOKEN } from "../../support/hosted-database.ts";
+import { REPOSITORY_DIRECTORY } from "../tidy/source-files.ts";
+
+const DENO = join(REPOSITORY_DIRECTORY, "node_modules", ".bin", "deno");
+
+const WRITE_SOURCE = `
+  using kv = await Deno.openKv("./hosted.db");
+  for (let i = 0; i < 1200; i++) await kv.set(["users", i], "user " + i);
+  for (let i = 0; i < 40; i++) await kv.set(["sessions", i], i, { expireIn: 3_600_000 });`;
+
+/** It listens only if it finds the imported data, and its write sorts after that. */
+const APPLICATION = `
+  const kv = await Deno.openKv();
+  const user = await kv.get(["users", 7]);
+  const { versionstamp } = await kv.set(["started"], true);
+  if (user.value !== "user 7" || versionstamp <= user.versionstamp) throw new Error("not the imported store");
+  Deno.cron("report", "0 0 1 1 *", () => {});
+  Deno.serve({ hostname: "127.0.0.1", port: 0 }, () => new Response("ok"));`;
+
+/** @returns the variables that the guide has the reader export */
+export async function provideDeployedApplication(
+  resources: AsyncDisposableStack,
+  project: string,
+): Promise<NodeJS.ProcessEnv> {
+  execFileSync(DENO, ["eval", "--unstable-kv", WRITE_SOURCE], { cwd: project });
+  const hosted = resources.use(await HostedDatabase.start(join(project, "hosted.db")));
+  writeFileSync(join(project, "main.ts"), APPLICATION);
+
+  const root = join(project, "root");
+  const installed = join(root, "usr/local/lib/node_modules/kvorum");
+  const bin = join(project, "node_modules", ".bin");
+  for (const directory of [join(installed, ".."), join(root, "etc"), join(root, "var/lib"), bin]) {
+    mkdirSync(directory, { recursive: true });
+  }
+  symlinkSync(REPOSITORY_DIRECTORY, installed);
+  const [grpcPort, httpPort] = await findFreePorts([0, 0], "127.0.0.1");
+  const programs = {
+    sudo: `exec "\${@/#\\//${root}/}"`,
+    systemctl: `exec "${process.execPath}" "${join(REPOSITORY_DIRECTORY, "test/support/run-unit.ts")}" "\${!#}" "${root}"`,
+    "listen-on-loopback": `cd "${root}/etc/kvorum"
+      sed -i 's/7400/${grpcPort}/; s/8400/${httpPort}/' cluster.json
+      printf '%s\\n' KVORUM_HOST=127.0.0.1 KVORUM_GRPC_PORT=${grpcPort} KVORUM_HTTP_PORT=${httpPort} > node.env`,
+  };
+  for (const [name, script] of Object.entries(programs)) {
+    writeFileSync(join(bin, name), `#!/bin/bash -e\n${script}\n`, { mode: 0o755 });
+  }
+  return {
+    SOURCE_URL: hosted.url,
+    DENO_KV_ACCESS_TOKEN: SOURCE_TOKEN,
+    REGISTER: join(installed, "packages/kvorum/dist/register.js"),
+    KV_HOST: "127.0.0.1",
+    GRPC_PORT: `${grpcPort}`,
+  };
+}
