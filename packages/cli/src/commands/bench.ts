@@ -22,7 +22,7 @@ const MINUTES: Readonly<Record<Part, readonly [full: number, quick: number]>> = 
   growth: [4, 2],
   tls: [3, 1],
   bulk: [1, 1],
-  import: [4, 1],
+  import: [2, 1],
 };
 
 /** The options that apply to some parts only. */
