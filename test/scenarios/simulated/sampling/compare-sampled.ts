@@ -7,9 +7,9 @@ import {
   PERCENTILES,
   RECOVERY_METRICS,
   REGION_COUNTS,
-  REGION_METRICS,
   RUN_METRICS,
 } from "../../../../packages/scenarios/report/src/metrics.ts";
+import { REGION_METRICS } from "../../../../packages/scenarios/report/src/region-metrics.ts";
 import type { Report } from "../../../../packages/scenarios/report/src/report.ts";
 import { exactly, rangeOf, total } from "../../../../packages/scenarios/report/src/uncertainty.ts";
 import { expectationSchema } from "../../../../packages/scenarios/scenario/src/expectation/expectation-schema.ts";

@@ -1,6 +1,6 @@
 // Runs queue handlers and cron jobs, each attempt as a task of its own, and records them like the operations of a function.
 // A message, or one scheduled time of a cron job, is one operation, whose result is that of its last attempt.
-import { formatDuration, type Region } from "@kvorum/base";
+import { counted, formatDuration, type Region } from "@kvorum/base";
 import type { ClusterClock } from "@kvorum/cluster";
 import {
   type CallSink,
@@ -80,9 +80,9 @@ export class JobRunner {
     return this.#delayedRetryPausesMs().some((pauseMs) => pauseMs <= JOB_DELAYED_RETRY_MS_MAX);
   }
 
-  /** The jobs that may have failed because of a deliberate delay, and whose retry was still due at the end. Complete after `finish`. */
-  get missedRetries(): number {
-    return this.#missedRetries;
+  /** Complete after `finish`. */
+  get warnings(): readonly string[] {
+    return this.#missedRetries === 0 ? [] : [missedRetriesWarning(this.#missedRetries)];
   }
 
   /** @throws whatever `work` throws, which asks for a retry */
@@ -174,4 +174,8 @@ export class JobRunner {
       this.#lastFailureAtMs = nowMs;
     }
   }
+}
+
+function missedRetriesWarning(jobs: number): string {
+  return `The run ended before the retries of ${counted(jobs, "job")} that may have failed because of a deliberate delay, so the results and a teardown may have missed their work.`;
 }

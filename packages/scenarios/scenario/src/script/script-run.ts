@@ -1,15 +1,6 @@
 // The script of one run: its setup, play, function workloads and teardown, and their clients.
 
-import {
-  assert,
-  type ClientId,
-  counted,
-  formatDuration,
-  KvorumError,
-  mustExist,
-  parseRegion,
-  type Region,
-} from "@kvorum/base";
+import { assert, type ClientId, KvorumError, mustExist, parseRegion, type Region } from "@kvorum/base";
 import type { Cluster, ClusterKv } from "@kvorum/cluster";
 import { HANDLE_ROUTER, type Route } from "@kvorum/host";
 import type { Check, MissedCronJob } from "@kvorum/report";
@@ -25,7 +16,7 @@ import {
 } from "@kvorum/script-host";
 import { Kv, type KvObserver } from "@kvorum/sdk";
 import { allowForDelay } from "@kvorum/wan";
-import { FUNCTION_GRACE_MS, JOB_DELAYED_RETRY_MS_MAX, QUEUE_IDLE_MS, SCRIPT_HOOK_MS_MAX } from "../limits.ts";
+import { FUNCTION_GRACE_MS, SCRIPT_HOOK_MS_MAX } from "../limits.ts";
 import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import { cronJobName } from "../schema/job-names.ts";
@@ -35,6 +26,7 @@ import type { Timeline } from "../timeline/timeline.ts";
 import type { ClientRequest } from "../workload/workload-driver.ts";
 import { AwaitedRequest } from "./awaited-request.ts";
 import { CallRecorder, type ScriptClient } from "./call-recorder.ts";
+import { drainQueues } from "./drain-queues.ts";
 import { FunctionRunner } from "./function-runner.ts";
 import { HookRun } from "./hook-run.ts";
 import { realWaitChecks, realWaitWarnings, sharedMemoryWarnings } from "./host-findings.ts";
@@ -91,8 +83,6 @@ export class ScriptRun {
   readonly awaitedRequest: AwaitedRequest;
   readonly #options: ScriptRunOptions;
   readonly #host: ScriptHost;
-  /** How long functions and jobs may continue after the last phase. */
-  readonly #graceMs: number;
   readonly #calls: CallRecorder;
   readonly #privateStores: PrivateStores;
   // The play, the load and the teardown end at different times, so each has a signal. A run that stops early aborts all of them.
@@ -121,8 +111,7 @@ export class ScriptRun {
   #timeline: Timeline | undefined;
   /** In the primary region. */
   #hookClient: (() => ClusterKv) | undefined;
-  /** How long the run had waited for the queues when it gave up. */
-  #busyQueuesAfterMs: number | null = null;
+  #queueWarnings: readonly string[] = [];
   #loadDates: LoadDates | undefined;
 
   constructor(options: ScriptRunOptions) {
@@ -131,7 +120,6 @@ export class ScriptRun {
     const host = ScriptHost.forRun(cluster.mode);
     this.#options = options;
     this.#host = host;
-    this.#graceMs = allowForDelay(FUNCTION_GRACE_MS, topology.regions);
     const primaryRegion = (): Region => this.#primaryRegion();
     this.jobs = new JobRunner({ clock, recorder, host, topology, primaryRegion });
     this.#calls = new CallRecorder({ clock, recorder, writes, host, jobs: this.jobs });
@@ -212,8 +200,8 @@ export class ScriptRun {
       ...this.#host.stores.warnings,
       ...this.#host.warnings,
       ...this.missedCronJobs.map(missedCronJobWarning),
-      ...(this.#busyQueuesAfterMs === null ? [] : [busyQueuesWarning(this.#busyQueuesAfterMs)]),
-      ...(this.jobs.missedRetries > 0 ? [missedRetriesWarning(this.jobs.missedRetries)] : []),
+      ...this.#queueWarnings,
+      ...this.jobs.warnings,
     ];
   }
 
@@ -327,11 +315,9 @@ export class ScriptRun {
     });
     this.#startCronJobs(endAtMs);
     if (this.functions.records.length > 0) {
+      const graceMs = allowForDelay(FUNCTION_GRACE_MS, cluster.topology.regions);
       // It never rejects, and ends with the load.
-      void this.functions.endOverdue(
-        { endAtMs: recorder.originAtMs + endAtMs, graceMs: this.#graceMs },
-        this.#loadEnded.signal,
-      );
+      void this.functions.endOverdue({ endAtMs: recorder.originAtMs + endAtMs, graceMs }, this.#loadEnded.signal);
     }
     if (play === undefined || signal.aborted) {
       return;
@@ -361,7 +347,7 @@ export class ScriptRun {
   /** Waits for the calls now in flight, and sends no further ones. */
   async stopCalls(): Promise<void> {
     if (!this.#loadEnded.signal.aborted) {
-      await this.#drainQueues();
+      this.#queueWarnings = await drainQueues(this.#options, this.jobs, Object.values(this.#pending));
       this.#endTasks();
     }
     await Promise.all(Object.values(this.#pending).map((pending) => pending.close()));
@@ -371,26 +357,6 @@ export class ScriptRun {
     for (const failure of this.#host.otherRequests.failures) {
       this.#uncaught.add(failure, "a request outside any operation failed");
     }
-  }
-
-  /** The messages that the last operations enqueued may fail, and an invariant may depend on them. */
-  async #drainQueues(): Promise<void> {
-    const {
-      cluster: { clock },
-      signal,
-    } = this.#options;
-    const startAtMs = clock.nowMs();
-    let timeoutMs = this.#graceMs;
-    let isPending: boolean;
-    do {
-      await clock.sleepUntil(clock.nowMs() + QUEUE_IDLE_MS, signal);
-      const activities = Object.values(this.#pending).map((pending) => pending.takeHandlerActivity());
-      const isBusy = activities.includes(true);
-      const { awaitsRetry, awaitsDelayedRetry } = this.jobs;
-      timeoutMs = awaitsDelayedRetry ? this.#graceMs + JOB_DELAYED_RETRY_MS_MAX : timeoutMs;
-      this.#busyQueuesAfterMs = isBusy && !signal.aborted ? timeoutMs : null;
-      isPending = isBusy || awaitsRetry || awaitsDelayedRetry;
-    } while (isPending && !signal.aborted && clock.nowMs() < startAtMs + timeoutMs);
   }
 
   #endTasks(): void {
@@ -458,14 +424,6 @@ export class ScriptRun {
     const database = this.#options.hasRealDatabases ? this.#host.stores.mainDatabase : undefined;
     return database && kv instanceof Kv ? kv.onDatabase(database) : kv;
   }
-}
-
-function busyQueuesWarning(afterMs: number): string {
-  return `Queue handlers were still running ${formatDuration(afterMs)} after the load, so the results and a teardown may have missed unfinished work.`;
-}
-
-function missedRetriesWarning(jobs: number): string {
-  return `The run ended before the retries of ${counted(jobs, "job")} that may have failed because of a deliberate delay, so the results and a teardown may have missed their work.`;
 }
 
 function refuseHandle(): never {
