@@ -12,11 +12,11 @@ import {
   readWanSettings,
   removeDatacenter,
 } from "@kvorum/launchers";
+import { regionCodeOf } from "@kvorum/wan";
 import { requireLeader } from "../advice/advise.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { CliCommand } from "../input/options.ts";
-import { regionCodeOf } from "../input/region-argument.ts";
 
 interface DatacenterOptions extends OutputOptions {
   readonly cluster?: string;

@@ -6,6 +6,7 @@ import { DATA_DIRECTORY_DEFAULT } from "../dev/limits.ts";
 import type { DevOptions } from "../dev/run-dev.ts";
 import type { CliContext, ExitCode } from "../frame/cli-context.ts";
 import { runInterruptible } from "../frame/run-command.ts";
+import { lagOption } from "../input/lag-option.ts";
 import { CliCommand, collect, integerBetween, processesOption, TOPOLOGY_HELP } from "../input/options.ts";
 import { PORT_MAX } from "../limits.ts";
 
@@ -23,6 +24,7 @@ export function createDevCommand(context: CliContext): Command {
       new Option("--cluster <dir>", "use a running cluster instead of starting one").conflicts(["topology", "data"]),
     )
     .option("--topology <file or name>", TOPOLOGY_HELP, TOPOLOGY_DEFAULT)
+    .addOption(lagOption().conflicts("cluster"))
     .option(
       "--data <dir>",
       "where the cluster keeps its data between runs; the default links to a directory outside the project",
@@ -55,6 +57,7 @@ export function createDevCommand(context: CliContext): Command {
     .examples(
       "kvorum dev -- deno run -A main.ts",
       "kvorum dev --open -- node server.js",
+      "kvorum dev --lag 2s -- node server.js",
       "kvorum dev --region asia-southeast1 --max-round-trips 3 --out profile -- deno test -A",
       "kvorum dev --baseline races.baseline.json -- npm run test:e2e",
     )

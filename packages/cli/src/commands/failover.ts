@@ -3,13 +3,14 @@
 import { KvorumError } from "@kvorum/base";
 import { type CheckedFailover, checkAndFailOver, clusterFlagOf } from "@kvorum/cluster";
 import { LiveCluster, mustFindCluster } from "@kvorum/launchers";
+import { regionCodeOf } from "@kvorum/wan";
 import type { Command } from "commander";
 import { certificateDocument } from "../branch/certificate-document.ts";
 import { formatFailover } from "../branch/failover-text.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { CliCommand } from "../input/options.ts";
-import { mustBeRegion, regionCodeOf } from "../input/region-argument.ts";
+import { mustBeRegion } from "../input/region-argument.ts";
 
 interface FailoverOptions extends OutputOptions {
   readonly cluster?: string;

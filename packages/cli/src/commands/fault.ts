@@ -2,11 +2,12 @@
 
 import { describeFault } from "@kvorum/cluster";
 import { attachmentsOf, ComposeSite, LiveCluster, mustFindCluster } from "@kvorum/launchers";
+import { regionCodeOf } from "@kvorum/wan";
 import type { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { CliCommand } from "../input/options.ts";
-import { regionCodeOf, resolveFaultPlace } from "../input/region-argument.ts";
+import { resolveFaultPlace } from "../input/region-argument.ts";
 import { createLinkFaultCommands } from "./link-faults.ts";
 import { createProcessFaultCommands } from "./process-faults.ts";
 

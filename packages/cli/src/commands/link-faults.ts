@@ -8,13 +8,13 @@ import {
   requireLinkEnds,
 } from "@kvorum/cluster";
 import { type ClusterRecord, datacentersAt, LiveCluster, locateNodes, mustFindCluster } from "@kvorum/launchers";
-import { BANDWIDTH_BYTES_PER_SECOND_MIN, RTT_MS_MAX } from "@kvorum/wan";
+import { BANDWIDTH_BYTES_PER_SECOND_MIN, RTT_MS_MAX, regionCodeOf } from "@kvorum/wan";
 import { Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { durationMsBetween } from "../input/duration-argument.ts";
 import { CliCommand, numberBetween } from "../input/options.ts";
-import { regionCodeOf, resolveFaultPlace } from "../input/region-argument.ts";
+import { resolveFaultPlace } from "../input/region-argument.ts";
 
 interface LinkFaultOptions extends OutputOptions {
   readonly cluster?: string;

@@ -14,12 +14,13 @@ import {
 } from "@kvorum/launchers";
 import { PAUSE_MS_MAX } from "@kvorum/protocol";
 import { FLUSH_DELAY_MS_MAX } from "@kvorum/storage";
+import { regionCodeOf } from "@kvorum/wan";
 import { Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand, runInterruptible } from "../frame/run-command.ts";
 import { durationMsBetween } from "../input/duration-argument.ts";
 import { CliCommand } from "../input/options.ts";
-import { regionCodeOf, resolveFaultPlace } from "../input/region-argument.ts";
+import { resolveFaultPlace } from "../input/region-argument.ts";
 
 interface ProcessFaultOptions extends OutputOptions {
   readonly cluster?: string;

@@ -5,6 +5,7 @@ import { type Command, Option } from "commander";
 import { findK6Notes } from "../advice/option-habits.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { type Lags, lagAssignments, lagOption, lagWords } from "../input/lag-option.ts";
 import {
   CliCommand,
   collect,
@@ -26,6 +27,7 @@ interface RunOptions extends OutputOptions {
   readonly operationLog?: string;
   readonly strict?: boolean;
   readonly set?: readonly string[];
+  readonly lag?: Lags;
 }
 
 const CI_TEXT = `
@@ -48,6 +50,7 @@ export function createRunCommand(context: CliContext): Command {
       "use a running cluster instead of a new one: its directory, `compose`, or a JSON cluster file",
     )
     .addOption(scenarioTopologyOption())
+    .addOption(lagOption())
     .option(
       "--set <path=value>",
       "replace a setting, such as duration=30s, by the paths of sweep --vary; repeatable",
@@ -69,6 +72,7 @@ export function createRunCommand(context: CliContext): Command {
     .examples(
       "kvorum run replication-lag --seed 7",
       "kvorum run region-partition --topology us-east-1,eu-west-1,ap-south-1",
+      "kvorum run checkout.ts --on sim --lag 5s",
       "kvorum run leader-crash --on sim --seeds 1..20",
       "kvorum run bank region-loss --on sim --seeds 1..3",
     )
@@ -90,11 +94,13 @@ async function run(context: CliContext, names: readonly string[], options: RunOp
   const { findScenario } = await import("@kvorum/scenario/find");
   const files = names.map((name) => findScenario(context.directory, name));
   const topology = options.topology === undefined ? "" : ` --topology ${shellWord(options.topology)}`;
-  const settings = (options.set ?? []).map((assignment) => ` --set ${shellWord(assignment)}`).join("");
+  const words = [...lagWords(options.lag), ...(options.set ?? []).flatMap((assignment) => ["--set", assignment])];
+  const settings = words.map((word) => ` ${shellWord(word)}`).join("");
+  const set = [...lagAssignments(options.lag), ...(options.set ?? [])];
   const commands = names.map((name) => `npx kvorum run ${shellWord(name)}${topology}${settings}`);
   if (options.seeds !== undefined) {
     const { runSeedsCommand } = await import("../scenario/seeds-command.ts");
-    await runSeedsCommand(context, { ...options, seeds: options.seeds, files, commands });
+    await runSeedsCommand(context, { ...options, set, seeds: options.seeds, files, commands });
     return;
   }
   const [file = ""] = files;
@@ -105,6 +111,7 @@ async function run(context: CliContext, names: readonly string[], options: RunOp
   const processes = options.processes === undefined ? "" : ` --processes ${options.processes}`;
   await runScenarioCommand(context, {
     ...options,
+    set,
     file,
     command: `${commands[0]}${clock}${seed}${cluster}${processes}`,
   });
@@ -112,13 +119,21 @@ async function run(context: CliContext, names: readonly string[], options: RunOp
 
 function contradictionOf(
   names: readonly string[],
-  { on, seeds, cluster, topology, processes }: RunOptions,
+  { on, seeds, cluster, topology, processes, lag, set = [] }: RunOptions,
 ): string | null {
   if (names.includes("-")) {
     return "a scenario cannot be read from standard input: pass the name of its file";
   }
   if (cluster !== undefined && topology !== undefined) {
     return "--cluster uses the cluster's own regions: omit --topology";
+  }
+  if (cluster !== undefined && lag !== undefined) {
+    return "--lag cannot change a running cluster: omit --cluster, or start that cluster with --lag";
+  }
+  // Its value has been taken for the name of another scenario.
+  const unassigned = set.find((assignment) => !assignment.includes("="));
+  if (unassigned !== undefined) {
+    return `--set takes PATH=VALUE as one word, such as duration=30s, found "${unassigned}"`;
   }
   if (names.length > 1 && seeds === undefined) {
     return "running several scenarios requires --on sim and --seeds, such as --seeds 1..1";

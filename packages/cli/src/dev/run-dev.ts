@@ -21,14 +21,14 @@ import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/r
 import type { Copy } from "@kvorum/supervisor";
 import { Databases, planInvocation, SessionRecorder, SourceFiles, Supervisor } from "@kvorum/supervisor";
 import { type Baseline, writeRecording } from "@kvorum/supervisor/races";
-import { createLatencyMatrix, resolveClientRegion, type Topology } from "@kvorum/wan";
+import { createLatencyMatrix, regionCodeOf, resolveClientRegion, type Topology } from "@kvorum/wan";
 import { isPageWanted, openAddress } from "../console/console-address.ts";
 import { showCluster } from "../console/show-cluster.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { EXIT_INTERRUPTED, type Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, reportError, writeReport } from "../frame/run-command.ts";
 import { loadTopologyOption } from "../frame/topology-option.ts";
-import { regionCodeOf } from "../input/region-argument.ts";
+import { type Lags, withLags } from "../input/lag-option.ts";
 import { ACTIONS_PATH, type BaselineOptions, loadBaseline, searchProject } from "../races/report-races.ts";
 import { ConsoleRaces } from "./console-races.ts";
 import { claimCopyPorts } from "./copy-ports.ts";
@@ -41,6 +41,7 @@ export interface DevOptions extends OutputOptions, BaselineOptions {
   readonly region?: readonly string[];
   readonly cluster?: string;
   readonly topology: string;
+  readonly lag?: Lags;
   readonly data: string;
   readonly processes?: number;
   readonly port?: number;
@@ -75,7 +76,7 @@ export async function runDev(run: DevRun): Promise<number> {
   const { directory } = context;
   const { json = false, out, open = false } = options;
   const named = options.cluster === undefined ? undefined : mustFindCluster(directory, options.cluster);
-  const topology = named?.topology ?? loadTopologyOption(context, options.topology);
+  const topology = named?.topology ?? withLags(loadTopologyOption(context, options.topology), options.lag);
   // Copies of a test suite would run at once on one database.
   const regions = selectRegions(topology, options.region ?? (options.races ? [topology.primaryRegion] : undefined));
   const baseline = loadBaseline(directory, options);

@@ -10,10 +10,9 @@ import {
   runningNodes,
 } from "@kvorum/launchers";
 import { Kv, type KvProvenance, openSubmitter, type Submitter } from "@kvorum/sdk";
-import { resolveClientRegion } from "@kvorum/wan";
+import { regionCodeOf, resolveClientRegion } from "@kvorum/wan";
 import { type AdviceRequest, withAdvice } from "../advice/advise.ts";
 import type { ConsistencyOptions } from "../input/consistency-options.ts";
-import { regionCodeOf } from "../input/region-argument.ts";
 import type { CliContext } from "./cli-context.ts";
 
 export interface ClientOptions {

@@ -1,6 +1,5 @@
-import { topologyFrom } from "@kvorum/wan";
+import { regionCodeOf, topologyFrom } from "@kvorum/wan";
 import { expect, test } from "vitest";
-import { regionCodeOf } from "./region-argument.ts";
 
 test.for([
   ["us-east-1,ap-south-1", "Mumbai", "ap-south-1"],

@@ -1,15 +1,7 @@
 // Resolves the regions and places in a command's arguments.
 import { KvorumError, type Region } from "@kvorum/base";
 import { type ClusterRecord, datacentersAt, readClusterStatus } from "@kvorum/launchers";
-import {
-  clientRegionsOf,
-  datacentersOf,
-  placeSuggestion,
-  regionsCalled,
-  slugOf,
-  type Topology,
-  withPlace,
-} from "@kvorum/wan";
+import { placeSuggestion, regionCodeOf } from "@kvorum/wan";
 
 /** @throws KvorumError invalid_argument — unknown region; the message suggests a match, or lists the regions */
 export function mustBeRegion(name: string, known: readonly Region[]): Region {
@@ -18,30 +10,6 @@ export function mustBeRegion(name: string, known: readonly Region[]): Region {
     throw new KvorumError("invalid_argument", `no region ${JSON.stringify(name)}; ${placeSuggestion(name, known)}`);
   }
   return region;
-}
-
-/**
- * The code of a region, by any name that --topology takes. The cluster's own regions come first, then those of its clouds.
- * Returns any other text unchanged, for the caller to check.
- * @throws KvorumError invalid_argument — the name is ambiguous
- */
-export function regionCodeOf(topology: Topology, name: string): string {
-  const own: readonly string[] = [...datacentersOf(topology), ...clientRegionsOf(topology)];
-  const exact = [name, slugOf(name)].find((it) => own.includes(it));
-  const candidates =
-    exact === undefined
-      ? regionsCalled(
-          name,
-          topology.regions.map(({ region }) => region),
-        )
-      : [exact];
-  if (candidates.length > 1) {
-    throw new KvorumError(
-      "invalid_argument",
-      `the region ${JSON.stringify(name)} is ambiguous; write one of ${candidates.map(withPlace).join(", ")}`,
-    );
-  }
-  return candidates[0] ?? name;
 }
 
 /**

@@ -6,7 +6,7 @@
 import { randomBytes } from "node:crypto";
 import type { DatacenterId } from "@kvorum/base";
 import { awaitReady } from "@kvorum/launchers";
-import { datacentersOf, regionOf, type Topology, topologyFrom } from "@kvorum/wan";
+import { datacentersOf, type Lag, regionOf, type Topology, topologyFrom, withLag } from "@kvorum/wan";
 import {
   GenericContainer,
   getContainerRuntimeClient,
@@ -34,6 +34,8 @@ import { topologyFile } from "./topology-file.ts";
 export interface KvorumClusterOptions {
   /** A preset's name (deploy, local, three-continents), a list of cloud regions with the primary first, or a topology from `createTopology()`. Default: deploy. */
   readonly topology?: string | readonly string[] | Topology;
+  /** Makes replicas apply writes late: "2s" for every region but the primary, or { Mumbai: "2s" }. A number is in ms. Default: the topology's delays. */
+  readonly lag?: Lag;
   /** Default: KVORUM_IMAGE if set, else kvorum's own image, which is built on first start. */
   readonly image?: string;
   /** Random seed of the emulated WAN. Default: 1. */
@@ -55,10 +57,10 @@ export class KvorumCluster {
   readonly #accessToken: string;
   readonly #settings: { readonly seed: number; readonly emulatedWan: boolean };
 
-  /** @throws KvorumError invalid_argument — unknown topology name */
+  /** @throws KvorumError invalid_argument — unknown topology name, or an invalid lag */
   constructor(options: KvorumClusterOptions = {}) {
     const { topology = "deploy", image = kvorumImage(), seed = 1, emulatedWan = true } = options;
-    this.#topology = topologyFrom(topology);
+    this.#topology = withLag(topologyFrom(topology), options.lag);
     this.#image = image;
     this.#accessToken = options.accessToken ?? randomBytes(ACCESS_TOKEN_BYTES).toString("base64url");
     this.#settings = { seed, emulatedWan };

@@ -38,6 +38,7 @@ export interface MappedScenario {
 const { nearest: NEAREST, farthest: FARTHEST } = DEPLOY_ROLES;
 /** A majority of three remains without one. */
 const VOTERS_WITH_SPARE_MIN = 3;
+const DELAYED = "the region is delayed on purpose";
 const LAG_SCENARIO = "replication-lag";
 
 /** Why the scenario cannot work on the topology; null if it can. */
@@ -135,7 +136,7 @@ function mapExpectation(
     return { kind: "omitted", reason: "there is only one replica region" };
   }
   if (isOfDelayedRegion(expectation, target.topology)) {
-    return { kind: "omitted", reason: "the region is delayed on purpose" };
+    return { kind: "omitted", reason: DELAYED };
   }
   const need = rule.needsDistance?.find(({ matches }) => matches(expectation));
   if (need !== undefined && target.rttMs(need.role).here < need.rttMsMin) {
@@ -146,6 +147,15 @@ function mapExpectation(
     return { kind: "mapped", expectation: replaced };
   }
   return mapBounds(expectation, target, written.timeline?.find(({ fault }) => fault?.kind === "failover")?.fault?.to);
+}
+
+/** For a scenario that keeps its regions: it only loses the checks that assume no delay. */
+export function omitDelayedChecks(written: WrittenScenario, topology: Topology): MappedScenario {
+  const omitted = written.expectations.flatMap((expectation, position) =>
+    isOfDelayedRegion(expectation, topology) ? { position, expectation, reason: DELAYED } : [],
+  );
+  const expectations = written.expectations.filter((it) => !isOfDelayedRegion(it, topology));
+  return { scenario: { ...written, expectations }, linkChecks: [], omitted, notes: [] };
 }
 
 function isOfDelayedRegion(expectation: WrittenExpectation, topology: Topology): boolean {

@@ -3,10 +3,16 @@ import { basename, extname } from "node:path";
 import { KvorumError, mustExist } from "@kvorum/base";
 import type { Cluster } from "@kvorum/cluster";
 import type { Report } from "@kvorum/report";
-import { createLatencyMatrix, type LinkOverride, type Topology } from "@kvorum/wan";
+import { createLatencyMatrix, type LinkOverride, type Topology, withReplicationDelays } from "@kvorum/wan";
 import { expectationSchema } from "../expectation/expectation-schema.ts";
 import { formatExpectation } from "../expectation/verify-expectation.ts";
-import { findObstacle, type MappedScenario, mapLinks, mapScenario } from "../library/map-scenario.ts";
+import {
+  findObstacle,
+  type MappedScenario,
+  mapLinks,
+  mapScenario,
+  omitDelayedChecks,
+} from "../library/map-scenario.ts";
 import { describeRoles, type Roles, renameRegions, rolesOf } from "../library/roles.ts";
 import { SCENARIO_RULES } from "../library/scenario-rules.ts";
 import type { WrittenScenario } from "../library/written-scenario.ts";
@@ -52,22 +58,26 @@ export function onTopology(
 ): LoadedScenario {
   const { file, play, readTable } = loaded;
   const unmapped = withOwnSettings(loaded, given, loaded.topology.links);
-  if (
-    hasSameRegions(given, loaded.topology) &&
-    unmapped.profile.serviceTimeMs === loaded.topology.profile.serviceTimeMs
-  ) {
+  const isAsWritten = (topology: Topology): boolean =>
+    hasSameRegions(topology, loaded.topology) &&
+    unmapped.profile.serviceTimeMs === loaded.topology.profile.serviceTimeMs;
+  if (isAsWritten(given)) {
     return { ...loaded, topology: withClientsOf(loaded.scenario, unmapped) };
   }
   const written = loaded.input as WrittenScenario;
   const rule = mustExist(SCENARIO_RULES[basename(file, extname(file))], "the rule of a built-in scenario");
-  const obstacle = findObstacle(written, rule, given);
+  // A delay moves no region, so a scenario that is tied to its regions takes it too.
+  const staysTied = rule.tied !== undefined && isAsWritten(withReplicationDelays(given, () => 0));
+  const obstacle = staysTied ? null : findObstacle(written, rule, given);
   if (obstacle !== null) {
     throw new KvorumError("invalid_argument", `scenario ${written.name} cannot be run on ${given.name}: ${obstacle}`, {
       remedy: "omit --topology and --cluster, to run it on its own regions",
     });
   }
   const roles = rolesOf(given);
-  const mapped = mapScenario(written, rule, { topology: given, isWanEmulated });
+  const mapped = staysTied
+    ? omitDelayedChecks(written, given)
+    : mapScenario(written, rule, { topology: given, isWanEmulated });
   const { linkChecks, omitted } = mapped;
   const topology = withOwnSettings(loaded, given, mapLinks(loaded.topology.links, given));
   const input = { ...mapped.scenario, topology };

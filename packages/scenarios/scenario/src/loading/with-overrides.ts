@@ -1,5 +1,5 @@
-// A scenario with the settings of `run --set`. Unlike a point of a sweep, a built-in scenario keeps checks that fit its regions.
-import { isTopologyPath, mustFindSetting } from "../settings/setting-paths.ts";
+// A scenario with the settings of `run --set` and `--lag`. Unlike a point of a sweep, a built-in scenario keeps checks that fit its regions.
+import { isLagPath, isTopologyPath, mustFindSetting } from "../settings/setting-paths.ts";
 import type { Settings } from "../settings/setting-values.ts";
 import { isBuiltIn } from "./find-scenario.ts";
 import { type LoadedScenario, withSettings } from "./load-scenario-file.ts";
@@ -26,7 +26,7 @@ export async function withOverrides(loaded: LoadedScenario, settings: Settings):
   if (
     mapped.mapping &&
     linkChecks.length > 0 &&
-    paths.some((it) => isTopologyPath(it) && !it.endsWith(".replicationDelayMs"))
+    paths.some((it) => isTopologyPath(it) && !isLagPath(it) && !it.endsWith(".replicationDelayMs"))
   ) {
     const notes = [
       ...mapped.mapping.notes,

@@ -19,7 +19,7 @@ export function refuseSampledDelay({ name }: Scenario, { regions }: Topology): v
     const message = `scenario ${name} is sampled, because of its size or its scale, and a sampled run cannot estimate the deliberate delay of ${delayed.region}`;
     throw new KvorumError("invalid_argument", message, {
       remedy:
-        "remove replicationDelayMs from the topology, or set scale: 1 and make the scenario small enough to run every operation",
+        "omit --lag and the topology's replicationDelayMs, or set scale: 1 and make the scenario small enough to run every operation",
     });
   }
 }

@@ -13,11 +13,12 @@ import {
   votersOf,
   withClientRegions,
   withDatacenter,
+  withLag,
   withReplicationDelays,
 } from "@kvorum/wan";
 import { findRegionProblems, withClientsOf } from "../schema/scenario-regions.ts";
 import { type Scenario, scenarioSchemaOf } from "../schema/scenario-schema.ts";
-import { LINK_PATH, mustFindSetting, type ScenarioSource } from "./setting-paths.ts";
+import { isLagPath, LINK_PATH, mustFindSetting, type ScenarioSource } from "./setting-paths.ts";
 import type { Settings, SettingValue } from "./setting-values.ts";
 
 export const PRIMARY_REGION_PATH = "topology.primaryRegion";
@@ -43,7 +44,10 @@ export function applySettings(
     primary === undefined
       ? named
       : withPrimaryRegion(withClientRegions(named, [String(primary)]), String(primary), refuse);
-  const placed = regions === undefined ? moved : withRegions(moved, String(regions).split("+"));
+  const placed = withLagSettings(
+    regions === undefined ? moved : withRegions(moved, String(regions).split("+")),
+    others,
+  );
   // Expectations are written for one set of regions.
   const replaced = { topology: placed, ...(regions !== undefined && { expectations: [] }) };
   const document = copyOf(Object.assign({}, source.input, replaced));
@@ -66,6 +70,17 @@ export function settingsText(settings: Settings): string {
   return Object.entries(settings)
     .map(([path, value]) => `${path}=${value}`)
     .join(" ");
+}
+
+/** The lag of a named region wins over that of all regions. */
+function withLagSettings(topology: Topology, settings: Settings): Topology {
+  const lags = Object.entries(settings).filter(([path]) => isLagPath(path));
+  return lags
+    .toSorted(([a], [b]) => Number(b === "lag") - Number(a === "lag"))
+    .reduce((before, [path, value]) => {
+      const lag = typeof value === "boolean" ? String(value) : value;
+      return withLag(before, path === "lag" ? lag : { [path.slice("lag.".length)]: lag });
+    }, topology);
 }
 
 /** Unlike structuredClone, it keeps a script's functions, and separates YAML aliases so that a path changes one place only. */

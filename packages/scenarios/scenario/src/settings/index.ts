@@ -1,6 +1,6 @@
 export { SWEEP_POINTS_MAX } from "../limits.ts";
 export { PLACEMENT_PATH, PRIMARY_REGION_PATH, settingsText } from "./apply-settings.ts";
-export { isTopologyPath, mustFindSetting } from "./setting-paths.ts";
+export { isLagPath, isTopologyPath, mustFindSetting } from "./setting-paths.ts";
 export {
   isLogarithmic,
   magnitudeOf,

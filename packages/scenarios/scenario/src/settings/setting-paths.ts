@@ -1,6 +1,6 @@
 // Which settings a scenario has, by dotted path: those in its file, and those that its schema allows beside them.
 import { KvorumError } from "@kvorum/base";
-import { clientRegionsOf, datacentersOf, nearestName, type Topology, topologySchema } from "@kvorum/wan";
+import { clientRegionsOf, datacentersOf, nearestName, regionsCalled, type Topology, topologySchema } from "@kvorum/wan";
 import { z } from "zod";
 import { type SchemaOptions, scenarioJsonSchema } from "../schema/scenario-schema.ts";
 
@@ -37,6 +37,15 @@ let jsonSchemas: Readonly<Record<"scenario" | "topology", JsonSchema>> | undefin
 
 /** @throws KvorumError invalid_argument — no such setting; the message names the nearest one */
 export function mustFindSetting({ input, topology }: ScenarioSource, path: string): Setting {
+  if (isLagPath(path)) {
+    return { targets: [], isInteger: false };
+  }
+  if (path === "duration" && fieldOf(input, "phases") !== undefined) {
+    throw new KvorumError(
+      "invalid_argument",
+      `the scenario has phases instead of a duration; set phases.0.duration for the first, or phases.*.duration for each`,
+    );
+  }
   if (LINK_PATH.test(path)) {
     requireLink(topology, path);
     return { targets: [], isInteger: false };
@@ -60,14 +69,43 @@ export function mustFindSetting({ input, topology }: ScenarioSource, path: strin
   });
   if (matches.length === 0) {
     const hint =
-      path === "seed" ? "use --seeds" : `did you mean ${nearestPath(path, [...paths, ...linkPathsOf(topology)])}?`;
+      path === "seed"
+        ? "use --seeds"
+        : (findItemHint(Object.assign({}, input, { topology }), steps) ??
+          `did you mean ${nearestPath(path, [...paths, "lag", ...linkPathsOf(topology)])}?`);
     throw new KvorumError("invalid_argument", `the scenario has no setting ${path}; ${hint}`);
   }
   return { targets: matches.map((name) => name.split(".")), isInteger: matches.some((name) => known.get(name)) };
 }
 
 export function isTopologyPath(path: string): boolean {
-  return path.split(".")[0] === "topology";
+  return path.split(".")[0] === "topology" || isLagPath(path);
+}
+
+/** `lag` is the delay of every region but the primary, and `lag.REGION` that of one. */
+export function isLagPath(path: string): boolean {
+  return /^lag(\..+)?$/.test(path);
+}
+
+/** For a path that names an item of a list otherwise than by its index. The most similar path would be that of another item. */
+function findItemHint(document: unknown, steps: readonly string[]): string | undefined {
+  const valueAt = (length: number): unknown => steps.slice(0, length).reduce(fieldOf, document);
+  const at = steps.findIndex((step, i) => Array.isArray(valueAt(i)) && step !== "*" && valueAt(i + 1) === undefined);
+  const items = valueAt(at);
+  if (at === -1 || !Array.isArray(items)) {
+    return undefined;
+  }
+  const step = steps[at] ?? "";
+  const names = items.map((item) => String(fieldOf(item, "name") ?? fieldOf(item, "region") ?? ""));
+  if (names.every((name) => name === "")) {
+    return undefined;
+  }
+  const meant = [step, ...regionsCalled(step, names)];
+  const [index, ...others] = names.flatMap((name, i) => (meant.includes(name) ? i : []));
+  const listed = names.map((name, i) => (name === "" ? i : `${i} (${name})`));
+  return index !== undefined && others.length === 0
+    ? `did you mean ${steps.with(at, String(index)).join(".")}?`
+    : `the items of ${steps.slice(0, at).join(".")} are ${listed.join(", ")}`;
 }
 
 function requireLink(topology: Topology, path: string): void {

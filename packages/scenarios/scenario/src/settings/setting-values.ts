@@ -30,7 +30,11 @@ export function parseValues(text: string, { isInteger }: { readonly isInteger: b
 
 /** @throws KvorumError invalid_argument — not `LOW..HIGH` of two numbers or two durations, with LOW below HIGH */
 export function parseRange(text: string, { isInteger }: { readonly isInteger: boolean }): SettingRange {
-  const ends = text.split("..").map(parseValue);
+  // Zero needs no unit, as in 0..5s.
+  const ends = text
+    .replace(/^0(?=\.\..*[a-z]$)/, "0s")
+    .split("..")
+    .map(parseValue);
   const [low = null, high = null] = ends.map(magnitudeOf);
   if (ends.length !== 2 || low === null || high === null || typeof ends[0] !== typeof ends[1] || low >= high) {
     throw new KvorumError("invalid_argument", `expected a range LOW..HIGH such as 10..200 or 5s..1m, found "${text}"`);

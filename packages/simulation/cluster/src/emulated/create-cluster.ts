@@ -4,7 +4,7 @@ import { KvorumError } from "@kvorum/base";
 import { START_DATES } from "@kvorum/cluster/portable";
 import type { VerdictObserver } from "@kvorum/measurements";
 import { type ReplicaSettings, SILENT_OBSERVER } from "@kvorum/replica";
-import { type Topology, type TopologyInput, topologyFrom } from "@kvorum/wan";
+import { type Lag, type Topology, type TopologyInput, topologyFrom, withLag } from "@kvorum/wan";
 import { BOOT_BEFORE_START_MS } from "../simulated/limits.ts";
 import { createSimCluster, type SimCluster } from "../simulated/sim-cluster.ts";
 import { createSimLmdbDisk } from "../simulated/sim-lmdb-disk.ts";
@@ -21,6 +21,8 @@ export interface CreateClusterOptions {
    * `kvorum up`.
    */
   readonly regionLeaseMs?: number | undefined;
+  /** Makes replicas apply writes late: "2s" for every region but the primary, or { Mumbai: "2s" }. A number is in ms. Default: the topology's delays. */
+  readonly lag?: Lag | undefined;
   /** Makes eventual reads stale by up to this many ms; see `EmulatedCluster.adversary`. Default: off. */
   readonly adversaryBoundMs?: number | undefined;
   /** @internal Overrides other production settings of every replica. */
@@ -48,7 +50,7 @@ export interface CreateClusterOptions {
  *
  * @param topology the name of a preset ("deploy": three voters in Virginia, learners in Frankfurt and Singapore), a list of
  * cloud regions with the primary first (["us-east-1", "eu-central-1"], or one string with commas), or the contents of a topology file
- * @throws KvorumError invalid_argument, invalid_config — unknown or invalid topology, or an invalid start date
+ * @throws KvorumError invalid_argument, invalid_config — unknown or invalid topology, or an invalid lag or start date
  * @throws KvorumError data_mismatch, data_locked, disk_full, disk_failed — the storage directory is unusable
  * @example
  * await using cluster = await createCluster("deploy");
@@ -63,7 +65,7 @@ export async function createCluster(
   const { seed = 1, time, storage = "memory", regionLeaseMs, observerOf = () => SILENT_OBSERVER } = options;
   const startAtMs = options.startDate === undefined ? undefined : parseStartDate(options.startDate, time);
   const cluster = await createSimCluster({
-    topology: topologyFrom(topology),
+    topology: withLag(topologyFrom(topology), options.lag),
     seed,
     time,
     startAtMs: startAtMs === undefined ? undefined : startAtMs - BOOT_BEFORE_START_MS,
