@@ -1,6 +1,7 @@
 // kvorum sweep: a scenario over many values of its settings.
 import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
+import { lagOption } from "../input/lag-option.ts";
 import { CliCommand, collect, integerBetween, scenarioTopologyOption, seedsOption } from "../input/options.ts";
 import { REPLICA_REGIONS_MAX } from "../limits.ts";
 import type { SweepOptions } from "../sweep/sweep-command.ts";
@@ -13,7 +14,8 @@ a point of --vary fails with --strict. --find and --placement never fail that wa
 const PATHS_TEXT = `
 A path names a field of the scenario file or its topology:
   workloads.0.ratePerSecond    workloads.*.valueSizeBytes    duration    topology.profile.lossPercent
-  topology.links.us-east4:asia-southeast1.bandwidthBytesPerSecond`;
+  topology.links.us-east4:asia-southeast1.bandwidthBytesPerSecond
+The paths lag and lag.REGION mean the same as --lag.`;
 
 export function createSweepCommand(context: CliContext): Command {
   return new CliCommand("sweep")
@@ -21,10 +23,10 @@ export function createSweepCommand(context: CliContext): Command {
     .argument("<scenario>", "a file in YAML or TypeScript, or the name of one in scenarios/")
     .option("--vary <path=values>", "a list a,b,c, a range LOW..HIGH or LOW..HIGH:STEP; twice for a grid", collect)
     .addOption(
-      new Option("--find <path=low..high>", "search for the value at which the scenario fails or saturates").conflicts([
-        "vary",
-        "placement",
-      ]),
+      new Option(
+        "--find <path=low..high>",
+        "search for the value at which the scenario fails or saturates; `lag` needs no range",
+      ).conflicts(["vary", "placement"]),
     )
     .option("--placement [regions]", "rank primary regions a,b,c (default: those with datacenters or clients)")
     .addOption(
@@ -36,6 +38,7 @@ export function createSweepCommand(context: CliContext): Command {
         .conflicts(["vary", "find"]),
     )
     .addOption(scenarioTopologyOption())
+    .addOption(lagOption())
     .addOption(seedsOption("the seeds of each point, A..B (default: three on sim, one on live)"))
     .addOption(
       new Option("--on <clock>", "sim: virtual time, on all cores; live: processes, one run at a time")
@@ -50,6 +53,7 @@ export function createSweepCommand(context: CliContext): Command {
     .examples(
       "kvorum sweep thin-link --vary workloads.0.ratePerSecond=25,50,90,110",
       "kvorum sweep thin-link --find workloads.0.ratePerSecond=25..150",
+      "kvorum sweep checkout.ts --find lag",
       "kvorum sweep replication-lag --placement",
       "kvorum sweep southern-users --placement --replicas 2",
     )

@@ -28,6 +28,7 @@ import {
 import { isTopologyPath, parseSettings } from "@kvorum/scenario/settings";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runInterruptible } from "../frame/run-command.ts";
+import { bestCaseLine } from "./best-case-line.ts";
 import { type ClockedRun, hasEmulatedWan, runLive, runOnSim } from "./run-on-clock.ts";
 import { createRunView } from "./run-view.ts";
 
@@ -113,7 +114,7 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
       const verdict = formatVerdict(report, { color: context.colour });
       return {
         document: report,
-        text: `${describeFiles(context, files)}${note === null ? "" : `\n${note}\n`}\n${verdict}\n`,
+        text: `${describeFiles(context, files)}${note === null ? "" : `\n${note}\n`}\n${bestCaseLine([report], options.file)}${verdict}\n`,
         exitCode: isReportOk(report) && !report.aborted ? 0 : 1,
       };
     } finally {

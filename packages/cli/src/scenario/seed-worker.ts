@@ -10,7 +10,7 @@ import {
   requireMeasurable,
   withLoadingNotes,
   withOverrides,
-  withSettings,
+  withPoint,
 } from "@kvorum/scenario/loading";
 import type { Settings } from "@kvorum/scenario/settings";
 import { createSimCluster } from "@kvorum/sim-cluster";
@@ -27,8 +27,8 @@ export interface SeedTask {
   readonly seed: number;
   /** The command that reproduces the run. */
   readonly command: string;
-  /** Of --set. */
-  readonly overrides?: Settings;
+  /** Of --set and --lag. */
+  readonly overrides: Settings;
   /** Of a point of a sweep. */
   readonly settings?: Settings;
 }
@@ -41,9 +41,11 @@ serveTasks(async ({ file, topology, seed, command, overrides, settings }: SeedTa
   const scenario = await (known === undefined ? loadOnTopology(file, topology) : reloaded(known, "sim"));
   loaded.set(file, scenario);
   const point =
-    settings === undefined ? await withOverrides(scenario, overrides ?? {}) : withSettings(scenario, settings);
+    settings === undefined
+      ? await withOverrides(scenario, overrides)
+      : await withPoint(scenario, { overrides, settings });
   // A sweep has checked its points together.
-  if (overrides !== undefined) {
+  if (settings === undefined) {
     requireMeasurable(point);
   }
   return withLoadingNotes(await runSeed(point, seed, command), point);

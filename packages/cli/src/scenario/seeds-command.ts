@@ -30,6 +30,7 @@ import { type CommandReport, type OutputOptions, runInterruptible } from "../fra
 import { WorkerPool } from "../frame/worker-pool.ts";
 import { SCENARIO_RUNS_MAX, SCENARIO_SEEDS_MAX } from "../limits.ts";
 import { formatTable } from "../output/table.ts";
+import { bestCaseLine } from "./best-case-line.ts";
 import type { SeedTask } from "./seed-worker.ts";
 
 export interface SeedsOptions extends OutputOptions {
@@ -54,6 +55,8 @@ interface SeedsFound {
   readonly html: string;
   /** What its report says first, and whether its numbers are estimates. */
   readonly lead: readonly string[];
+  /** Empty, or a line. */
+  readonly bestCase: string;
 }
 
 export async function runSeedsCommand(context: CliContext, options: SeedsOptions): Promise<void> {
@@ -178,7 +181,12 @@ class ScenarioResults {
     await writeOutputFile(join(out, "seeds.json"), `${JSON.stringify(summary, null, 2)}\n`);
     const [first] = answerOf(worst, { isComplete: false }).map((it) => `Seed ${worst.seed}: ${paragraphText(it)}`);
     const lead = [first ?? "", describeRoundTrips(worst.roundTrips ?? []), ...(worst.warnings ?? [])];
-    this.#found.push({ summary, html, lead: lead.filter((line) => line !== "") });
+    this.#found.push({
+      summary,
+      html,
+      lead: lead.filter((line) => line !== ""),
+      bestCase: bestCaseLine(reports, file),
+    });
   }
 
   #directoryOf(scenario: string): string {
@@ -254,7 +262,7 @@ function metricsTable(context: CliContext, { figures }: SeedSummary): string {
   return formatTable(COLUMNS, rows, context.paint);
 }
 
-function verdictOn(context: CliContext, { summary, html }: SeedsFound): string {
+function verdictOn(context: CliContext, { summary, html, bestCase }: SeedsFound): string {
   const { bad, good, warning } = context.paint;
   const failures = summary.failed.flatMap(({ seed, checks }) =>
     checks.map(({ name, detail }) => `  ${bad("✗")} seed ${seed}: ${checkTitle(name)}: ${detail}\n`),
@@ -275,5 +283,5 @@ function verdictOn(context: CliContext, { summary, html }: SeedsFound): string {
     ({ region, figure, seeds }) =>
       `  ${bad("∞")} ${`${region} ${figure}`.trim()} failed, did not end or has no upper bound under ${counted(seeds.length, "seed")}, such as ${seeds[0]}\n`,
   );
-  return `${summary.scenario}: ${verdict}; ${worst}\n${failures.join("")}${inconclusive.join("")}${exceptions.join("")}${unbounded.join("")}`;
+  return `${bestCase}${summary.scenario}: ${verdict}; ${worst}\n${failures.join("")}${inconclusive.join("")}${exceptions.join("")}${unbounded.join("")}`;
 }

@@ -4,6 +4,7 @@ import { KvorumError } from "@kvorum/base";
 import type { Report } from "@kvorum/scenario";
 import { type LoadedScenario, requireMeasurableAtSome, withSettings } from "@kvorum/scenario/loading";
 import {
+  isLagPath,
   mustFindSetting,
   PLACEMENT_PATH,
   PRIMARY_REGION_PATH,
@@ -14,8 +15,8 @@ import {
   SWEEP_POINTS_MAX,
   spreadOver,
 } from "@kvorum/scenario/settings";
-import { defaultCandidates, PLACEMENTS_SIMULATED, rankPlacements, type Sweep } from "@kvorum/sweep";
-import { clientRegionHint, clientRegionsOf, findCloud, withClientRegions } from "@kvorum/wan";
+import { defaultCandidates, LAG_RANGE_MS, PLACEMENTS_SIMULATED, rankPlacements, type Sweep } from "@kvorum/sweep";
+import { clientRegionHint, clientRegionsOf, findCloud, replicationDelayMsOf, withClientRegions } from "@kvorum/wan";
 
 export interface SweepQuestion {
   readonly vary?: readonly string[];
@@ -33,7 +34,14 @@ export type SweepPlan =
       readonly points: readonly Settings[];
       readonly placement?: Sweep["placement"];
     }
-  | { readonly kind: "find"; readonly path: string; readonly range: SettingRange };
+  | { readonly kind: "find"; readonly path: string; readonly range: SettingRange }
+  | {
+      readonly kind: "find-lag";
+      readonly path: string;
+      readonly range: SettingRange;
+      /** Those that the path delays. */
+      readonly regions: readonly string[];
+    };
 
 /** Only a run tells which calls a function makes. Undefined if it was interrupted. */
 type RunUnchanged = () => Promise<Report | undefined>;
@@ -46,6 +54,9 @@ export async function planSweep(
 ): Promise<SweepPlan> {
   if (replicas !== undefined) {
     return await planPlacements(loaded, placement, replicas, runUnchanged);
+  }
+  if (find !== undefined && isLagPath(find.replace(/=.*/s, ""))) {
+    return planLagSearch(loaded, find);
   }
   if (find !== undefined) {
     const { path, text, isInteger } = parseAssignment(loaded, find);
@@ -81,6 +92,19 @@ export function regionsInUse(loaded: LoadedScenario): readonly string[] {
   const inTable = Object.values(latencies?.labels ?? {});
   const named = clientRegions.filter((region) => findCloud(region) === undefined || inTable.includes(region));
   return [...candidatesOf(loaded), ...named];
+}
+
+function planLagSearch(loaded: LoadedScenario, find: string): SweepPlan {
+  const [path = "", text = `${LAG_RANGE_MS.low}..${LAG_RANGE_MS.high}`] = find.split(/=(.*)/s);
+  const range = parseRange(text, { isInteger: true });
+  // A plain number is in ms, as for --lag.
+  const at = (lagMs: number): LoadedScenario => withSettings(loaded, { [path]: lagMs });
+  const [none, low, high] = [at(0), at(range.low), at(range.high)];
+  requireMeasurableAtSome(loaded, [low, high]);
+  const regions = high.topology.regions
+    .map(({ region }) => region)
+    .filter((region) => replicationDelayMsOf(high.topology, region) > replicationDelayMsOf(none.topology, region));
+  return { kind: "find-lag", path, range: { ...range, kind: "duration" }, regions };
 }
 
 async function planPlacements(
@@ -136,7 +160,7 @@ function requireGrid(settings: Sweep["settings"]): void {
   const [first, second] = settings;
   const count = settings.reduce((product, { values }) => product * values.length, 1);
   if (first === undefined) {
-    refuse("a sweep needs --vary PATH=a,b,c, --find PATH=LOW..HIGH or --placement");
+    refuse("a sweep needs --vary PATH=a,b,c, --find PATH=LOW..HIGH, --find lag or --placement");
   } else if (settings.length > 2) {
     refuse(`a sweep varies one or two settings, found ${settings.length}`);
   } else if (first.path === second?.path) {

@@ -1,7 +1,7 @@
 // Runs points of a sweep under every seed, in workers on virtual time or one after the other on processes, and keeps the finished ones.
 import { availableParallelism } from "node:os";
 import { type Report, withVerdicts } from "@kvorum/scenario";
-import { type LoadedScenario, reloaded, withSettings } from "@kvorum/scenario/loading";
+import { type LoadedScenario, reloaded, withPoint } from "@kvorum/scenario/loading";
 import { type Settings, settingsText } from "@kvorum/scenario/settings";
 import { type SweepPoint, summarizePoint } from "@kvorum/sweep";
 import type { Topology } from "@kvorum/wan";
@@ -16,6 +16,8 @@ interface PointRunnerOptions {
   readonly loaded: LoadedScenario;
   /** Of --topology. */
   readonly topology: Topology | undefined;
+  /** Of --lag, as settings. */
+  readonly lag: Settings;
   readonly on: "live" | "sim";
   readonly seeds: readonly number[];
   readonly command: string;
@@ -23,7 +25,7 @@ interface PointRunnerOptions {
   readonly interruption: Interruption;
 }
 
-type PointTask = Required<Omit<SeedTask, "overrides">>;
+type PointTask = Required<SeedTask>;
 
 export class PointRunner implements AsyncDisposable {
   /** In the order of completion. */
@@ -78,8 +80,8 @@ export class PointRunner implements AsyncDisposable {
   }
 
   #taskOf(settings: Settings, seed: number): PointTask {
-    const { loaded, topology, command } = this.#options;
-    return { file: loaded.file, topology, seed, command, settings };
+    const { loaded, topology, lag, command } = this.#options;
+    return { file: loaded.file, topology, seed, command, overrides: lag, settings };
   }
 
   async #runTasks(tasks: readonly PointTask[], onResult: (task: PointTask, report: Report) => void): Promise<void> {
@@ -103,7 +105,7 @@ export class PointRunner implements AsyncDisposable {
     const { loaded, command, interruption } = this.#options;
     for (const task of tasks) {
       const run = {
-        loaded: withSettings(await reloaded(loaded, "live"), task.settings),
+        loaded: await withPoint(await reloaded(loaded, "live"), task),
         seed: task.seed,
         command,
         interruption,

@@ -2,19 +2,21 @@
 
 import { mkdir } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
-import { counted, formatSeconds, shellWord } from "@kvorum/base";
+import { counted, formatSeconds, KvorumError, shellWord } from "@kvorum/base";
 import { loadTopology } from "@kvorum/cluster";
 import type { SeedRange } from "@kvorum/fault-search/corpus";
 import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/runtime/files";
 import { findScenario } from "@kvorum/scenario/find";
-import { loadOnTopology } from "@kvorum/scenario/loading";
-import { magnitudeOf, type SettingValue } from "@kvorum/scenario/settings";
+import { loadOnTopology, withOverrides } from "@kvorum/scenario/loading";
+import { magnitudeOf, parseSettings, type Settings, type SettingValue } from "@kvorum/scenario/settings";
 import {
-  type Boundary,
+  checkLagPoint,
   countTooCloseToCall,
   findBoundary,
   findingsOf,
+  findLag,
   isPassing,
+  NO_LAG,
   orderPoints,
   predictCapacity,
   renderSweepCsv,
@@ -25,6 +27,7 @@ import {
 import type { CliContext } from "../frame/cli-context.ts";
 import { chooseRegionCodes } from "../frame/region-arguments.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
+import { type Lags, lagAssignments, lagWords } from "../input/lag-option.ts";
 import { formatTable } from "../output/table.ts";
 import { refusePipe, seedsFor } from "../scenario/seeds-command.ts";
 import { planSweep, regionsInUse, type SweepPlan, type SweepQuestion } from "./plan-sweep.ts";
@@ -33,6 +36,7 @@ import { PointRunner } from "./point-runner.ts";
 export interface SweepOptions extends SweepQuestion, OutputOptions {
   readonly on: "live" | "sim";
   readonly topology?: string;
+  readonly lag?: Lags;
   readonly seeds?: SeedRange;
   readonly out?: string;
   readonly strict?: boolean;
@@ -59,8 +63,9 @@ export async function runSweepCommand(context: CliContext, name: string, options
     const { on, seeds: range = { first: scenario.seed, last: scenario.seed + DEFAULT_SEEDS[on] - 1 } } = options;
     const command = commandOf(name, options);
     const startedAtMs = performance.now();
-    const shared = { loaded, topology, on, command, interruption, isStrict: options.strict === true };
-    const plan = await planSweep(loaded, question, async () => {
+    const lag = lagSettingsOf(options);
+    const shared = { loaded, topology, lag, on, command, interruption, isStrict: options.strict === true };
+    const plan = await planSweep(await withOverrides(loaded, lag), question, async () => {
       await using first = new PointRunner(context, { ...shared, seeds: seedsFor(1, range) });
       return await first.runUnchanged();
     });
@@ -69,7 +74,7 @@ export async function runSweepCommand(context: CliContext, name: string, options
     const conclude = async (outcome: Outcome): Promise<Sweep> => {
       await runner[Symbol.asyncDispose]();
       const settings = settingsOf(plan, runner);
-      const points = orderPoints(settings, runner.finished);
+      const points = orderPoints(settings, pointsOf(plan, runner));
       const sweep: Sweep = {
         schemaVersion: 1,
         scenario: scenario.name,
@@ -101,10 +106,19 @@ export async function runSweepCommand(context: CliContext, name: string, options
   });
 }
 
-interface Outcome {
-  readonly complete: boolean;
-  readonly boundary: Boundary | null;
+/** @throws KvorumError invalid_argument — the sweep varies the same lag */
+function lagSettingsOf({ lag, vary = [], find }: SweepOptions): Settings {
+  const settings = parseSettings(lagAssignments(lag));
+  const varied = [...vary, find ?? ""]
+    .map((it) => it.replace(/=.*/s, ""))
+    .find((path) => Object.hasOwn(settings, path));
+  if (varied !== undefined) {
+    throw new KvorumError("invalid_argument", `the sweep varies ${varied}, so --lag cannot set it: omit --lag`);
+  }
+  return settings;
 }
+
+type Outcome = Pick<Sweep, "complete" | "boundary" | "lag">;
 
 const STOPPED: Outcome = { complete: false, boundary: null };
 
@@ -112,12 +126,24 @@ async function execute(plan: SweepPlan, runner: PointRunner): Promise<Outcome> {
   if (plan.kind === "grid") {
     return { complete: (await runner.run(plan.points)) !== null, boundary: null };
   }
-  const evaluate = async (values: readonly SettingValue[]): Promise<readonly boolean[] | null> => {
-    const points = await runner.run(values.map((value) => ({ [plan.path]: value })));
-    return points?.map(isPassing) ?? null;
-  };
+  const run = (values: readonly SettingValue[]): Promise<Sweep["points"] | null> =>
+    runner.run(values.map((value) => ({ [plan.path]: value })));
+  if (plan.kind === "find-lag") {
+    const found = await findLag({ ...plan, run });
+    return found === null ? STOPPED : { complete: true, ...found };
+  }
+  const evaluate = async (values: readonly SettingValue[]): Promise<readonly boolean[] | null> =>
+    (await run(values))?.map(isPassing) ?? null;
   const boundary = await findBoundary(plan.range, evaluate, () => predictCapacity(runner.finished, plan.path));
   return { complete: boundary !== null, boundary };
+}
+
+function pointsOf(plan: SweepPlan, { finished }: PointRunner): Sweep["points"] {
+  if (plan.kind !== "find-lag") {
+    return finished;
+  }
+  const baseline = finished.find(({ values }) => values[plan.path] === NO_LAG);
+  return finished.map((point) => checkLagPoint(point, baseline));
 }
 
 function settingsOf(plan: SweepPlan, { finished }: PointRunner): Sweep["settings"] {
@@ -156,9 +182,13 @@ function describe({ directory, paint }: CliContext, sweep: Sweep, out: string): 
     paint,
   );
   const method = seeds.length === 1 ? "1 seed" : `means of ${seeds.length} seeds, ± the 95% confidence interval`;
+  const took = `${counted(points.length, "point")} in ${formatSeconds(wallMs)}`;
+  const findings = findingsOf(sweep).join("\n");
   const lines = [
-    `${table}${paint.faint(`${counted(points.length, "point")} in ${formatSeconds(wallMs)}; ${method}`)}`,
-    findingsOf(sweep).join("\n"),
+    // A search for lag has one answer. Its table is on the page.
+    ...(sweep.lag === undefined
+      ? [`${table}${paint.faint(`${took}; ${method}`)}`, findings]
+      : [findings, paint.faint(`${took}; ${counted(seeds.length, "seed")} each`)]),
     ["html", "csv"]
       .map((kind) => `${paint.faint(kind.padEnd(6))}${relative(directory, join(out, `sweep.${kind}`))}`)
       .join("\n"),
@@ -171,10 +201,11 @@ function describe({ directory, paint }: CliContext, sweep: Sweep, out: string): 
 }
 
 function commandOf(name: string, options: SweepOptions): string {
-  const { topology, vary = [], find, placement, replicas, seeds, on, strict } = options;
+  const { topology, lag, vary = [], find, placement, replicas, seeds, on, strict } = options;
   const words = [
     name,
     ...(topology === undefined ? [] : ["--topology", topology]),
+    ...lagWords(lag),
     ...vary.flatMap((assignment) => ["--vary", assignment]),
     ...(find === undefined ? [] : ["--find", find]),
     ...(placement === undefined ? [] : ["--placement", ...(placement === true ? [] : [placement])]),

@@ -122,3 +122,14 @@ export const servingReplicaSchema = z
   })
   .readonly();
 export type ServingReplica = z.output<typeof servingReplicaSchema>;
+
+/** What the replicas of one region served, at any consistency level. Probes do not count. */
+export const readsServedSchema = z
+  .strictObject({
+    region: z.string(),
+    /** A response to a watch counts as one. */
+    reads: countOf,
+    /** The eventual reads among them that a script or its application made. */
+    eventualOfScript: countOf,
+  })
+  .readonly();

@@ -10,7 +10,7 @@ import {
   missedCronJobSchema,
   otherOperationsSchema,
 } from "./function-schema.ts";
-import { regionMetricsSchema, regionSchema, servingReplicaSchema } from "./region-schema.ts";
+import { readsServedSchema, regionMetricsSchema, regionSchema, servingReplicaSchema } from "./region-schema.ts";
 import { seriesSchema } from "./series-schema.ts";
 import { timeAboveSchema } from "./time-above.ts";
 import {
@@ -318,6 +318,10 @@ export const reportSchema = z
     series: seriesSchema,
     /** The eventual reads of each client region, by the replica that served them. Absent from a sampled run, and from the reports of earlier releases. */
     servedBy: z.array(servingReplicaSchema).readonly().optional(),
+    /** The reads and watches that each region's replicas served, in the whole run. Absent like `servedBy`. */
+    readsServed: z.array(readsServedSchema).readonly().optional(),
+    /** Set if a user's script made eventual reads outside the primary region, and nothing added to the network's lag or bounded it. */
+    isBestCaseLag: z.literal(true).optional(),
     staleGroups: z.array(staleGroupSchema).readonly(),
     spaceTimes: z.array(spaceTimeSchema).readonly(),
     checks: z.array(checkSchema).readonly(),

@@ -26,7 +26,7 @@ export type Boundary =
     };
 
 /** Whether the scenario passed, by value. */
-type Outcomes = ReadonlyMap<SettingValue, boolean>;
+export type Outcomes = ReadonlyMap<SettingValue, boolean>;
 
 /**
  * @param evaluate whether the scenario passes at each value; null when interrupted, which ends the search with null
@@ -117,14 +117,14 @@ function intervalsTowards(range: SettingRange, isBelow: (size: number) => boolea
 }
 
 /** Undefined when the ends are close enough, or no value lies between them. */
-function findMiddle({ kind }: SettingRange, [below, above]: Interval): SettingValue | undefined {
+export function findMiddle({ kind }: SettingRange, [below, above]: Interval): SettingValue | undefined {
   const low = sizeOf(below);
   const high = sizeOf(above);
   const values = spreadOver({ low, high, kind }, 3);
   return high - low <= FIND_PRECISION * high || values.length < 3 ? undefined : values[1];
 }
 
-function boundaryOf(range: SettingRange, outcomes: Outcomes): Boundary {
+export function boundaryOf(range: SettingRange, outcomes: Outcomes): Boundary {
   const [first, ...otherChanges] = changesOf(outcomes);
   if (first === undefined) {
     return { outcome: [...outcomes.values()].includes(true) ? "always_passes" : "always_fails", monotonic: true };
@@ -142,7 +142,8 @@ function boundaryOf(range: SettingRange, outcomes: Outcomes): Boundary {
   };
 }
 
-function changesOf(outcomes: Outcomes): readonly Interval[] {
+/** The neighbouring values whose outcomes differ, the lowest first. */
+export function changesOf(outcomes: Outcomes): readonly Interval[] {
   return neighboursOf(ascending(outcomes)).filter(([below, above]) => outcomes.get(below) !== outcomes.get(above));
 }
 

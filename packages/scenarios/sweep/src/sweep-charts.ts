@@ -2,12 +2,14 @@
 
 import { formatNumber } from "@kvorum/base";
 import { CurveChart, type CurveSeries, HeatMap, type Markup, markup, regionClass } from "@kvorum/drawing";
-import { REGION_METRICS, regionMap } from "@kvorum/report";
-import { isLogarithmic, magnitudeOf, PLACEMENT_PATH } from "@kvorum/scenario/settings";
+import { checkTitle, REGION_METRICS, regionMap } from "@kvorum/report";
+import { isLagPath, isLogarithmic, magnitudeOf, PLACEMENT_PATH } from "@kvorum/scenario/settings";
 import { placeOf } from "@kvorum/wan";
+import { otherChecksOf } from "./lag-findings.ts";
+import type { PointError } from "./point-errors.ts";
 import { isPlacement, regionsText, type Sweep } from "./sweep.ts";
 import type { SweepMetric } from "./sweep-metrics.ts";
-import { findMetric, type PointMetric } from "./sweep-point.ts";
+import { findMetric, type PointMetric, type SweepPoint } from "./sweep-point.ts";
 import { estimateText, shownMetrics } from "./sweep-table.ts";
 
 type Axis = Sweep["settings"][number];
@@ -24,6 +26,13 @@ interface Chart {
   }[];
 }
 
+interface Curves extends Omit<Chart, "lines"> {
+  readonly series: readonly CurveSeries[];
+  readonly hasLegend: boolean;
+}
+
+/** The style has eight colours for series. */
+const FAILURE_CURVES_MAX = 8;
 const RANKING_METRICS = ["weightedLatencyMs.p50", "replicationLagMs.p50", "atRisk.ageMs", "shipped.kilobytesPerSecond"];
 
 export function sweepCharts(sweep: Sweep): readonly Markup[] {
@@ -36,7 +45,33 @@ export function sweepCharts(sweep: Sweep): readonly Markup[] {
   }
   return isPlacement(sweep)
     ? [...winnerMap(sweep), ranking(sweep, first), ...gains(sweep)]
-    : chartsOf(sweep).flatMap((chart) => curves(sweep, first, chart) ?? []);
+    : [
+        ...(isLagPath(first.path) ? [failures(sweep, first)] : []),
+        ...chartsOf(sweep).flatMap((chart) => curves(sweep, first, chart) ?? []),
+      ];
+}
+
+/** A curve for each of the most frequent errors and failed checks. */
+function failures(sweep: Sweep, axis: Axis): Markup {
+  const countsOf = (point: SweepPoint): readonly Pick<PointError, "id" | "text" | "count">[] => [
+    ...point.errors,
+    ...otherChecksOf(point).map(({ name, seeds }) => ({ id: name, text: checkTitle(name), count: seeds.length })),
+  ];
+  const all = sweep.points.flatMap(countsOf).sort((a, b) => b.count - a.count);
+  const kinds = [...Map.groupBy(all, ({ id }) => id).values()].flatMap((same) => same.slice(0, 1));
+  const shown = kinds.length === 0 ? [{ id: "", text: "no failures" }] : kinds.slice(0, FAILURE_CURVES_MAX);
+  const series = shown.map(({ id, text }, i) => ({
+    label: text,
+    className: `series-${i + 1}`,
+    values: sweep.points.map((point) => ({
+      mean: countsOf(point).find((it) => it.id === id)?.count ?? 0,
+      low: null,
+      high: null,
+    })),
+  }));
+  const omitted = kinds.length > shown.length ? `; the ${shown.length} most frequent of ${kinds.length} kinds` : "";
+  const meaning = `exceptions, error statuses and failed checks, summed over the seeds${omitted}`;
+  return curveFigure(sweep, axis, { heading: "failures", meaning, unit: "times", series, hasLegend: true });
 }
 
 /** Lag and utilization first, since they show saturation. */
@@ -77,31 +112,37 @@ function chartsOf(sweep: Sweep): readonly Chart[] {
   return [...byRegion.filter(isLag), ...ofCluster, ...byRegion.filter((chart) => !isLag(chart)), stale];
 }
 
-function curves({ points }: Sweep, { path }: Axis, { heading, meaning, unit, lines }: Chart): Markup | null {
-  const series = lines
+function curves(sweep: Sweep, axis: Axis, chart: Chart): Markup | null {
+  const series = chart.lines
     .map(
       ({ name, region, ...line }): CurveSeries => ({
         ...line,
-        values: points.map((point) => findMetric(point, name, region) ?? null),
+        values: sweep.points.map((point) => findMetric(point, name, region) ?? null),
       }),
     )
     .filter(({ values }) => values.some((value) => value !== null));
-  if (series.length === 0) {
-    return null;
-  }
+  return series.length === 0 ? null : curveFigure(sweep, axis, { ...chart, series, hasLegend: chart.lines.length > 1 });
+}
+
+function curveFigure({ points }: Sweep, { path }: Axis, { heading, meaning, unit, series, hasLegend }: Curves): Markup {
   const values = points.map((point) => point.values[path] ?? "");
   const magnitudes = values.flatMap((value) => magnitudeOf(value) ?? []);
   const isNumeric = magnitudes.length === values.length;
-  const scale = isLogarithmic({ low: Math.min(...magnitudes), high: Math.max(...magnitudes) })
-    ? "logarithmic"
-    : "linear";
+  // A logarithmic axis has no zero, so the point without lag stands one step before the others.
+  const zeroAt = isLagPath(path) ? Math.min(...magnitudes.filter((it) => it > 0)) / 2 : 0;
+  const isSpread = isLogarithmic({
+    low: Math.min(...magnitudes.map((it) => it || zeroAt)),
+    high: Math.max(...magnitudes),
+  });
+  const positions = magnitudes.map((it) => (isSpread ? it || zeroAt : it));
+  const scale = isSpread ? "logarithmic" : "linear";
   const chart = CurveChart({
     description: `${heading} by ${path}`,
     unit,
     axis: { label: path, scale: isNumeric ? scale : "categories" },
     points: points.map(({ saturated }, i) => ({
       label: values[i] ?? "",
-      position: isNumeric ? (magnitudes[i] ?? 0) : i,
+      position: isNumeric ? (positions[i] ?? 0) : i,
       saturated,
     })),
     series,
@@ -110,7 +151,7 @@ function curves({ points }: Sweep, { path }: Axis, { heading, meaning, unit, lin
     ({ label, className }) =>
       markup`<li><svg class="key" viewBox="0 0 28 8"><path class="curve ${className}" d="M1 4H27"/></svg>${label}</li>`,
   );
-  return markup`<figure><figcaption><strong>${heading}</strong>${`: ${meaning}`}</figcaption>${chart}${series.length > 1 || lines.length > 1 ? markup`<ul class="legend">${legend}</ul>` : null}</figure>`;
+  return markup`<figure><figcaption><strong>${heading}</strong>${`: ${meaning}`}</figcaption>${chart}${hasLegend ? markup`<ul class="legend">${legend}</ul>` : null}</figure>`;
 }
 
 function heatMaps(sweep: Sweep, rows: Axis, columns: Axis): readonly Markup[] {

@@ -17,6 +17,7 @@ import {
 } from "@kvorum/report";
 import type { Settings } from "@kvorum/scenario/settings";
 import type { RoundTrip } from "@kvorum/wan";
+import { errorsOf, type PointError } from "./point-errors.ts";
 import { SWEEP_METRICS } from "./sweep-metrics.ts";
 
 /** The mean over the seeds, and its 95% confidence interval; null for an exact result of one seed. It includes the ranges of the runs. */
@@ -30,7 +31,7 @@ export interface SweepPoint {
   readonly values: Settings;
   /** At least half of the seeds overloaded a link, a CPU or a disk. */
   readonly saturated: boolean;
-  /** More than half of the seeds failed no check. */
+  /** More than half of the seeds failed no check. A search for lag is stricter: see `checkLagPoint`. */
   readonly ok: boolean;
   /** Failed unless `ok`; otherwise inconclusive if a check was under any seed. */
   readonly verdict: Verdict;
@@ -38,6 +39,9 @@ export interface SweepPoint {
   /** Every check that failed under any seed; the detail is that of the first. */
   readonly failures: readonly { readonly name: string; readonly detail: string; readonly seeds: readonly number[] }[];
   readonly inconclusive: SweepPoint["failures"];
+  readonly errors: readonly PointError[];
+  /** The regions whose replicas served a read or a watch under any seed. */
+  readonly servingRegions: readonly string[];
   /** Why the latencies of a run on processes are unreliable; null if all are reliable. */
   readonly busy: string | null;
   readonly metrics: readonly PointMetric[];
@@ -86,6 +90,8 @@ export function summarizePoint(values: Settings, unordered: readonly Report[]): 
     seeds: reports.map((report) => report.seed),
     failures: checksWith("failed", reports),
     inconclusive,
+    errors: errorsOf(reports),
+    servingRegions: [...new Set(reports.flatMap(({ readsServed = [] }) => readsServed.map(({ region }) => region)))],
     busy: reports.find(({ busy }) => busy !== undefined)?.busy ?? null,
     metrics: byMetric.filter((samples) => !samples.some(isUnbounded)).map(estimate),
     unbounded: byMetric

@@ -11,6 +11,8 @@ import {
 } from "@kvorum/scenario/settings";
 import { describeRoundTrips, isBuiltIn, withPlace } from "@kvorum/wan";
 import type { Boundary } from "./find-boundary.ts";
+import type { LagResult } from "./find-lag.ts";
+import { lagLines } from "./lag-findings.ts";
 import { PLACEMENT_ERROR_PERCENT } from "./limits.ts";
 import { isWithinError, type PlacementRanking } from "./rank-placements.ts";
 import { SWEEP_METRICS } from "./sweep-metrics.ts";
@@ -35,6 +37,8 @@ export interface Sweep {
   readonly tooCloseToCall: number;
   /** Set if a search completed. */
   readonly boundary: Boundary | null;
+  /** Set if a search for lag completed. */
+  readonly lag?: LagResult;
   /** Of a sweep over sets of regions: what was calculated before the best were simulated. */
   readonly placement?: Omit<PlacementRanking, "ranked"> & {
     readonly sets: number;
@@ -112,8 +116,11 @@ function failedPercentOf(point: SweepPoint): number {
 
 /** What the sweep found, the answer first. */
 export function findingsOf(sweep: Sweep): readonly string[] {
-  const { points, boundary, complete } = sweep;
-  const busy = points.find((point) => point.busy !== null)?.busy ?? null;
+  const { points, boundary, complete, lag, settings } = sweep;
+  if (lag !== undefined) {
+    const inconclusive = inconclusiveLines(points.filter(({ ok }) => ok));
+    return [...lagLines(lag, settings[0]?.path ?? "", points), ...inconclusive, ...caveatLines(points)];
+  }
   return [
     ...(complete ? [] : ["The sweep stopped early; only finished points are shown."]),
     ...(boundary === null ? [] : [...survivalLines(sweep, boundary), ...boundaryLines(sweep, boundary)]),
@@ -124,6 +131,13 @@ export function findingsOf(sweep: Sweep): readonly string[] {
     ...(boundary === null && !isPlacement(sweep) ? failureLines(points) : []),
     ...(isPlacement(sweep) ? scriptFailureLines(points) : inconclusiveLines(points)),
     ...unboundedLines(points),
+    ...caveatLines(points),
+  ];
+}
+
+function caveatLines(points: readonly SweepPoint[]): readonly string[] {
+  const busy = points.find((point) => point.busy !== null)?.busy ?? null;
+  return [
     ...roundTripLines(points),
     ...warningLines(points),
     ...(busy === null ? [] : [`Timings may be inflated: ${busy}.`]),

@@ -37,7 +37,7 @@ export function estimateMetrics(run: SampledRun, context: MetricContext): Omit<M
   const uncertainty = new RowUncertainty();
   const backlogs = new RegionBacklogs(run);
   const recoveries = backlogs.recoveries(context.rttMs);
-  const staleReads = new StaleReads(run, findings.reads);
+  const staleReads = new StaleReads(run, findings.reads.all);
   const regions = findings.recorder.regions.map(({ region }) => {
     const estimates = new RegionEstimates(run, region, staleReads);
     const whole = estimates.in(recorded);

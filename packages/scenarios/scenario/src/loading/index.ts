@@ -12,4 +12,4 @@ export { loadOnTopology, onTopology, withLoadingNotes } from "./on-topology.ts";
 export { requireCapabilities } from "./require-capabilities.ts";
 export { requireMeasurable, requireMeasurableAtSome } from "./require-measurable.ts";
 export { signalledDatacenters } from "./signalled-datacenters.ts";
-export { withOverrides } from "./with-overrides.ts";
+export { withOverrides, withPoint } from "./with-overrides.ts";

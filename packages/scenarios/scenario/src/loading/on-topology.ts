@@ -19,6 +19,7 @@ import type { WrittenScenario } from "../library/written-scenario.ts";
 import { withClientsOf } from "../schema/scenario-regions.ts";
 import { scenarioSchemaOf } from "../schema/scenario-schema.ts";
 import type { Play } from "../script/stage.ts";
+import { isBestCaseLag } from "./best-case-lag.ts";
 import { isBuiltIn } from "./find-scenario.ts";
 import { type LoadedScenario, loadScenarioFile, shownPath } from "./load-scenario-file.ts";
 
@@ -99,12 +100,15 @@ export function onTopology(
   };
 }
 
-/** A report keeps the notes of the mapping and the script's warnings, since they limit what its checks show. */
-export function withLoadingNotes(report: Report, { mapping, warnings = [] }: LoadedScenario): Report {
+/** A report keeps what limits the meaning of its checks: the notes of the mapping, the script's warnings, and a best case of lag. */
+export function withLoadingNotes(report: Report, loaded: LoadedScenario): Report {
+  const { mapping, warnings = [] } = loaded;
   const notes = [...(mapping?.notes ?? []), ...warnings];
-  return mapping === undefined && notes.length === 0
-    ? report
-    : { ...report, warnings: [...notes, ...(report.warnings ?? [])] };
+  return {
+    ...report,
+    ...((mapping !== undefined || notes.length > 0) && { warnings: [...notes, ...(report.warnings ?? [])] }),
+    ...(isBestCaseLag(report, loaded) && { isBestCaseLag: true as const }),
+  };
 }
 
 /** The same datacenters at the same distances, so that a scenario runs as it is written. */

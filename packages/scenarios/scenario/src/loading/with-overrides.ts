@@ -36,3 +36,14 @@ export async function withOverrides(loaded: LoadedScenario, settings: Settings):
   }
   return { ...changed, scenario: { ...changed.scenario, expectations: [...expectations, ...linkChecks] } };
 }
+
+/**
+ * A point of a sweep that has overrides too. They are applied again with its settings, since those may move the primary region.
+ * @throws as withOverrides
+ */
+export async function withPoint(
+  loaded: LoadedScenario,
+  { overrides, settings }: { readonly overrides: Settings; readonly settings: Settings },
+): Promise<LoadedScenario> {
+  return withSettings(await withOverrides(loaded, overrides), { ...overrides, ...settings });
+}

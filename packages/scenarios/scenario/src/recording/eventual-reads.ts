@@ -1,4 +1,4 @@
-// The eventual reads of a run's clients: what each covered, and which state it saw.
+// The eventual reads of a run's clients: what each covered, and which state it saw. Other reads are only counted.
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { ClusterClock } from "@kvorum/cluster";
 import { isSingleKeyRange, partsOfVersionstamp } from "@kvorum/keyspace";
@@ -23,6 +23,8 @@ export interface EventualRead {
 export class EventualReads {
   /** In the order of their responses. */
   readonly all: EventualRead[] = [];
+  /** By the region of the replica. */
+  readonly served = new Map<Region, { region: Region; reads: number; eventualOfScript: number }>();
   readonly #clock: ClusterClock;
 
   constructor(clock: ClusterClock) {
@@ -30,17 +32,34 @@ export class EventualReads {
   }
 
   /** The observer, which now records its client's reads too. */
-  recording(region: Region, observer: KvObserver): KvObserver {
+  recording(
+    { region, isOfScript }: { readonly region: Region; readonly isOfScript: boolean },
+    observer: KvObserver,
+  ): KvObserver {
     return {
       ...observer,
       roundTrip: (operation, call, send) =>
         observer.roundTrip(operation, call, async (sent) => {
           const sentAtMs = this.#clock.nowMs();
           const outcome = await send(sent);
+          this.#count(sent, outcome, isOfScript);
           this.#add(sent, outcome, { region, sentAtMs });
           return outcome;
         }),
     };
+  }
+
+  #count(operation: Operation, outcome: Outcome, isOfScript: boolean): void {
+    if (outcome.kind !== "read") {
+      return;
+    }
+    const { region } = outcome.provenance;
+    const counts = this.served.get(region) ?? { region, reads: 0, eventualOfScript: 0 };
+    counts.reads += 1;
+    counts.eventualOfScript += Number(
+      isOfScript && operation.kind === "read" && operation.consistency.level === "eventual",
+    );
+    this.served.set(region, counts);
   }
 
   #add(operation: Operation, outcome: Outcome, { region, sentAtMs }: Pick<EventualRead, "region" | "sentAtMs">): void {

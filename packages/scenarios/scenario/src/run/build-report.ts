@@ -99,6 +99,7 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
     ...measured,
     ...(findings.failovers.some(({ forced }) => forced) && { quarantinedIn: findings.spaceTimeTraces.quarantinedIn }),
     ...(missedCronJobs.length > 0 && { missedCronJobs }),
+    ...(estimated === null && { readsServed: [...findings.reads.served.values()] }),
     consistency: findings.consistency,
     checks: [
       ...scenario.expectations.map((it) =>
@@ -203,7 +204,7 @@ function availabilityOf(
 function measureMetrics(context: MetricContext): Omit<Measured, "topology" | "faults"> {
   const { findings, predict, links, durability, workloads } = context;
   const { recorder, samples, spaceTimeTraces, record, plan } = findings;
-  const tallies = new RegionTallies(record, plan, findings.reads);
+  const tallies = new RegionTallies(record, plan, findings.reads.all);
   const recoveries = recoveriesOf(record, findings.faults, context.rttMs);
   const functions = findings.script?.functions.records ?? [];
   const jobs = findings.script?.jobs.records ?? [];

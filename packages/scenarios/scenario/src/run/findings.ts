@@ -9,7 +9,7 @@ import type { LinkTrafficLog } from "../measurements/link-traffic.ts";
 import type { RunRecord } from "../measurements/run-record.ts";
 import type { AvailabilitySample } from "../probe/availability-probe.ts";
 import type { AcknowledgedWrites, MissingWrites } from "../recording/acknowledged-writes.ts";
-import type { EventualRead } from "../recording/eventual-reads.ts";
+import type { EventualReads } from "../recording/eventual-reads.ts";
 import type { Reconnections } from "../recording/reconnections.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { PlacedPhase, RunPlan } from "../schema/run-plan.ts";
@@ -37,7 +37,7 @@ export interface Findings {
   readonly links: readonly LinkRow[];
   readonly traffic: LinkTrafficLog;
   readonly record: RunRecord;
-  readonly reads: readonly EventualRead[];
+  readonly reads: Pick<EventualReads, "all" | "served">;
   readonly reconnections: Reconnections["regions"];
   readonly recorder: RunRecorder;
   readonly nodeMeasurements: readonly NodeMeasurements[];

@@ -36,6 +36,7 @@ export interface ParticipantsOptions {
 interface ClientRole extends OpenOptions {
   /** Kvorum chose its keys, so on an existing cluster it uses a temporary database whatever the scenario says. */
   readonly isAlwaysIsolated?: boolean | undefined;
+  readonly isOfScript?: boolean;
 }
 
 export class Participants {
@@ -68,7 +69,7 @@ export class Participants {
             ...options,
             hasRealDatabases: options.isolation !== undefined && !scenario.temporaryDatabase,
             writes: this.writes,
-            open: (request, more) => this.#open(request, more),
+            open: (request, more) => this.#open(request, { ...more, isOfScript: true }),
           })
         : null;
     const names = workloadNamesOf(scenario);
@@ -124,7 +125,10 @@ export class Participants {
     return this.#namesById.get(id);
   }
 
-  async #open(request: ClientRequest, { isProbe = false, isAlwaysIsolated, wrap }: ClientRole): Promise<ClusterKv> {
+  async #open(
+    request: ClientRequest,
+    { isProbe = false, isAlwaysIsolated, isOfScript = false, wrap }: ClientRole,
+  ): Promise<ClusterKv> {
     const { cluster, history, scenario } = this.#options;
     const isolation = isAlwaysIsolated || scenario.temporaryDatabase ? this.#options.isolation : undefined;
     const isSeparate = isolation !== undefined && !scenario.temporaryDatabase;
@@ -133,7 +137,10 @@ export class Participants {
       const redirected = isolation?.redirecting(historyObserver) ?? historyObserver;
       const observer = isProbe
         ? redirected
-        : this.reconnections.recording(request.region, this.reads.recording(request.region, redirected));
+        : this.reconnections.recording(
+            request.region,
+            this.reads.recording({ region: request.region, isOfScript }, redirected),
+          );
       return cluster.openClient({
         ...request,
         timeoutMs: OPERATION_TIMEOUT_MS,

@@ -274,7 +274,7 @@ class Run {
       links,
       traffic: this.#traffic,
       record,
-      reads: this.#participants.reads.all,
+      reads: this.#participants.reads,
       recorder: this.#recorder,
       nodeMeasurements: this.#nodeMeasurements,
       quorums: this.#journals.quorums.flat(),

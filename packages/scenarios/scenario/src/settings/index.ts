@@ -10,5 +10,6 @@ export {
   type SettingRange,
   type Settings,
   type SettingValue,
+  settingValueOf,
   spreadOver,
 } from "./setting-values.ts";

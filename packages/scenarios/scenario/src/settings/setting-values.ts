@@ -94,7 +94,7 @@ function rangeValues(text: string, isInteger: boolean): readonly SettingValue[] 
   );
 }
 
-function settingValueOf(magnitude: number, kind: SettingRange["kind"]): SettingValue {
+export function settingValueOf(magnitude: number, kind: SettingRange["kind"]): SettingValue {
   if (kind !== "duration") {
     return magnitude;
   }

@@ -1,0 +1,29 @@
+// Whether a run tested a user's code only against the network's lag, which is the least that a replica can have.
+import type { Report } from "@kvorum/report";
+import type { Expectation } from "../expectation/expectation-schema.ts";
+import { isBuiltIn } from "./find-scenario.ts";
+import type { LoadedScenario } from "./load-scenario-file.ts";
+
+/** A script that bounds one of these measures the lag, and does not test its code against it. */
+const LAG_METRIC = /LagMs$|^timeToVisibleMs$|^staleReads\.stalenessMs$/;
+
+export function isBestCaseLag(report: Report, { file, scenario }: LoadedScenario): boolean {
+  const { topology, readsServed = [], faults, conditions } = report;
+  const replicaRegions = topology.regions
+    .filter(({ datacenters }) => datacenters.every(({ role }) => role === "learner"))
+    .map(({ region }) => region);
+  return (
+    !isBuiltIn(file) &&
+    readsServed.some(({ region, eventualOfScript }) => eventualOfScript > 0 && replicaRegions.includes(region)) &&
+    !topology.regions.some(({ replicationDelayMs }) => replicationDelayMs) &&
+    !scenario.adversaryMs &&
+    faults.length === 0 &&
+    // The faults and the adversary of a running cluster.
+    conditions === undefined &&
+    !scenario.expectations.some(isBoundOnLag)
+  );
+}
+
+function isBoundOnLag(expectation: Expectation): boolean {
+  return LAG_METRIC.test("of" in expectation ? expectation.of : expectation.metric);
+}

@@ -1,0 +1,102 @@
+// The result of a search for lag as sentences, the answer first.
+import { formatCount, formatExactMs, mustExist } from "@kvorum/base";
+import { checkTitle } from "@kvorum/report";
+import { type LagResult, lagMsOf } from "./find-lag.ts";
+import { addedErrors, type PointError } from "./point-errors.ts";
+import type { SweepPoint } from "./sweep-point.ts";
+
+/** The checks that a script's own code decides. */
+const SCRIPT_CHECK = /^(script:|function |job )/;
+/** Those of them that restate an exception. */
+const EXCEPTION_CHECK = /^(function .*: (no assertion failed|it runs on the cluster)|job .*: it succeeds)$/;
+
+/** @param points checked, in ascending order from the one without lag */
+export function lagLines(result: LagResult, path: string, points: readonly SweepPoint[]): readonly string[] {
+  const baseline = mustExist(points[0], "the point without lag");
+  const msOf = ({ values }: SweepPoint): number => lagMsOf(values[path]);
+  const lag = path === "lag" ? "lag" : `lag in ${path.slice("lag.".length)}`;
+  if (result.outcome === "fails_without_lag") {
+    return [`Fails even without added ${lag}:`, ...reasonLines(baseline, []), ...ownWriteAdvice(baseline)];
+  }
+  const isClean = baseline.errors.length === 0 && points.every(({ verdict }) => verdict !== "inconclusive");
+  const passes = isClean ? "Passes" : "No new failure";
+  const upTo = `up to ${formatExactMs(result.passesMs)} of ${lag}`;
+  const known =
+    baseline.errors.length === 0
+      ? []
+      : ["These errors occur even without added lag:", ...errorLines(baseline.errors, [])];
+  if (!("failsMs" in result)) {
+    return [
+      result.outcome === "passes"
+        ? `${passes} at all ${points.length} values tried, ${upTo}.`
+        : `No read reached a delayed replica, so nothing changes ${upTo}. Strong reads never use a replica.`,
+      ...known,
+      ...(known.length === 0 ? [] : ownWriteAdvice(baseline)),
+    ];
+  }
+  const failing = mustExist(
+    points.find((point) => msOf(point) === result.failsMs),
+    "the first point that fails",
+  );
+  const untilMs = result.outcome === "fails_in_range" ? result.lastFailsMs : Infinity;
+  const between = points.filter((point) => point.ok && msOf(point) > result.failsMs && msOf(point) < untilMs);
+  const at = `At ${formatExactMs(result.failsMs)}:`;
+  return [
+    result.outcome === "fails_in_range"
+      ? `Fails only from ${formatExactMs(result.failsMs)} to ${formatExactMs(result.lastFailsMs)} of ${lag}. ${at}`
+      : `${passes} ${result.passesMs === 0 ? `only without added ${lag}` : upTo}. ${at}`,
+    ...reasonLines(failing, baseline.errors),
+    ...adviceLines(failing),
+    ...(points.some(({ failures, saturated }) => failures.length > 0 || saturated)
+      ? []
+      : ["No check fails, so `kvorum run --lag` passes. For a CI gate, add an assertion or an expectation."]),
+    ...(between.length === 0
+      ? []
+      : [`The failure is intermittent: it is absent at ${between.map((it) => formatExactMs(msOf(it))).join(", ")}.`]),
+    ...known,
+  ];
+}
+
+/** The failed checks that the point's errors do not already describe. */
+export function otherChecksOf({ failures, errors }: SweepPoint): SweepPoint["failures"] {
+  return failures.filter(({ name }) => errors.length === 0 || !EXCEPTION_CHECK.test(name));
+}
+
+function reasonLines(point: SweepPoint, baseline: readonly PointError[]): readonly string[] {
+  const errors = errorLines(addedErrors(point.errors, baseline), baseline);
+  const checks = (errors.length === 0 ? point.failures : otherChecksOf(point)).map(
+    ({ name, detail, seeds }) =>
+      `- ${checkTitle(name)}: ${detail} (${seeds.length} of ${formatCount(point.seeds.length, "seed")})`,
+  );
+  return [
+    ...errors,
+    ...checks,
+    ...(point.saturated ? [`- ${point.episodes[0] ?? "a link, a CPU or a disk is saturated"}`] : []),
+  ];
+}
+
+function errorLines(errors: readonly PointError[], baseline: readonly PointError[]): readonly string[] {
+  return errors.map(({ id, text, count }) => {
+    const before = baseline.find((it) => it.id === id);
+    const comparison = before === undefined ? "" : `, and ${before.count.toLocaleString("en-US")} without added lag`;
+    return `- ${text} (${formatCount(count, "time")}${comparison})`;
+  });
+}
+
+/** Nothing for a point that only misses a bound, such as one on lag. */
+function adviceLines(point: SweepPoint): readonly string[] {
+  const { errors, failures, regions } = point;
+  if (errors.length === 0 && !failures.some(({ name }) => SCRIPT_CHECK.test(name))) {
+    return [];
+  }
+  const own = ownWriteAdvice(point);
+  const isStale = regions.some(({ staleReads }) => staleReads.stale > 0);
+  return own.length === 0 && isStale ? ["Eventual reads missed another client's write. Use a strong read."] : own;
+}
+
+/** A strong read comes first, since a handle of Deno.openKv() has no sessions. */
+function ownWriteAdvice({ regions }: SweepPoint): readonly string[] {
+  return regions.some(({ staleReads }) => staleReads.readYourWrites > 0)
+    ? ["Eventual reads missed their client's own write. Use a strong read or a session."]
+    : [];
+}
