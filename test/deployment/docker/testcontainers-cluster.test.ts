@@ -68,6 +68,16 @@ test("cluster: without the emulated WAN there is no added latency", { tags: ["fu
   expect(datacenters.map(({ node }) => node?.wanEnabled)).toEqual([false, false]);
 });
 
+test("cluster: with a lag, the replica region applies a write that late", { tags: ["full"] }, async () => {
+  await using cluster = await new KvorumCluster({ topology: ["us-east-1", "eu-west-1"], lag: "3s" }).start();
+  using virginia = await cluster.client("us-east-1");
+  using ireland = await cluster.client("eu-west-1", { consistency: "eventual" });
+  const sentAtMs = performance.now();
+  await virginia.set(["a"], "tea");
+  await expect.poll(async () => (await ireland.get(["a"])).value, SOON).toBe("tea");
+  expect(performance.now() - sentAtMs).toBeGreaterThan(2_900);
+});
+
 test("cluster: an unknown topology is rejected", () => {
   expect(() => new KvorumCluster({ topology: "atlantis" })).toThrow("there are deploy, local, three-continents");
 });

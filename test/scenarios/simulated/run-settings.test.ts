@@ -42,6 +42,9 @@ test.for(["ci/lag/operations.ndjson", "ci/lag/logs/operations.ndjson"])(
 
 test.for([
   ["--set duration", "PATH=VALUE"],
+  ["--set duration 30s", "PATH=VALUE as one word"],
+  ["--set topology.regions.Singapore.replicationDelayMs=5", "did you mean topology.regions.2.replicationDelayMs?"],
+  ["--set topology.regions.7.replicationDelayMs=5", "0 (us-east4), 1 (europe-west3), 2 (asia-southeast1)"],
   ["--set duraton=5s", "did you mean duration?"],
   ["--set duration=soon --on sim --seeds 1..2", "duration=soon: "],
   ["--set regions=us-east4", "no setting regions"],
@@ -50,6 +53,14 @@ test.for([
   await using place = new Workplace();
   const result = await place.run("run", "replication-lag", ...flags.split(" "));
   expect(result).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(message) });
+});
+
+test("run --set duration: a scenario with phases names a path that works", async () => {
+  await using place = new Workplace();
+  const { stderr } = await place.run("run", "leader-crash", "--on", "sim", "--set", "duration=30s");
+  const [path] = /phases\.\d\.duration/.exec(stderr) ?? [];
+  const { stdout } = await place.run("run", "leader-crash", "--on", "sim", "--set", `${path}=4s`, "--json");
+  expect((JSON.parse(stdout) as Report).phases.map(({ fromMs, toMs }) => toMs - fromMs)).toContain(4_000);
 });
 
 test.for(["scenario check", "run", "run --on sim --seeds 1..2", "sweep --vary duration=2s,3s --seeds 1..1"])(

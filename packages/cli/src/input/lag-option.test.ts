@@ -14,8 +14,18 @@ test("--lag: sets the named regions, keeps the others, and 0 leaves no trace", (
   expect(withLags(late, parse("Mumbai=0", "Ireland=0"))).toStrictEqual(TOPOLOGY);
 });
 
+test("--lag: without a region it delays all but the primary, and a named region wins in any order", () => {
+  const delaysOf = (...texts: string[]) =>
+    withLags(TOPOLOGY, parse(...texts)).regions.map((it) => it.replicationDelayMs);
+  expect(delaysOf("2s")).toEqual([undefined, 2_000, 2_000]);
+  expect(delaysOf("Ireland=0", "2s")).toEqual([undefined, undefined, 2_000]);
+  expect(delaysOf("Mumbai=1s", "ap-south-1=2s", "Mumbai=3s")).toEqual([undefined, undefined, 3_000]);
+  expect(withLags(withLags(TOPOLOGY, parse("Mumbai=2s")), parse("0"))).toStrictEqual(TOPOLOGY);
+});
+
 test.each([
-  ["2s", "expected a region and a duration"],
+  ["Mumbai", "a region and a duration"],
+  ["Mumbai=", "a region and a duration"],
   ["Mumbai=11m", "to 10m"],
   ["Tokyo=2s", "no region"],
   ["Virginia=2s", "it is the primary region"],

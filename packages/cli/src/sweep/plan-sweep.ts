@@ -2,7 +2,7 @@
 
 import { KvorumError } from "@kvorum/base";
 import type { Report } from "@kvorum/scenario";
-import { type LoadedScenario, requireMeasurableAtSome, withSettings } from "@kvorum/scenario/loading";
+import { type LoadedScenario, requireMeasurableAtSome, rttMsToPrimary, withSettings } from "@kvorum/scenario/loading";
 import {
   isLagPath,
   mustFindSetting,
@@ -15,7 +15,7 @@ import {
   SWEEP_POINTS_MAX,
   spreadOver,
 } from "@kvorum/scenario/settings";
-import { defaultCandidates, LAG_RANGE_MS, PLACEMENTS_SIMULATED, rankPlacements, type Sweep } from "@kvorum/sweep";
+import { defaultCandidates, defaultLagRange, PLACEMENTS_SIMULATED, rankPlacements, type Sweep } from "@kvorum/sweep";
 import { clientRegionHint, clientRegionsOf, findCloud, replicationDelayMsOf, withClientRegions } from "@kvorum/wan";
 
 export interface SweepQuestion {
@@ -46,17 +46,20 @@ export type SweepPlan =
 /** Only a run tells which calls a function makes. Undefined if it was interrupted. */
 type RunUnchanged = () => Promise<Report | undefined>;
 
-/** @throws KvorumError invalid_argument */
+/**
+ * @param options.lag of --lag, which every point has
+ * @throws KvorumError invalid_argument
+ */
 export async function planSweep(
   loaded: LoadedScenario,
   { vary = [], find, placement, replicas }: SweepQuestion,
-  runUnchanged: RunUnchanged,
+  { lag, runUnchanged }: { readonly lag: Settings; readonly runUnchanged: RunUnchanged },
 ): Promise<SweepPlan> {
   if (replicas !== undefined) {
     return await planPlacements(loaded, placement, replicas, runUnchanged);
   }
   if (find !== undefined && isLagPath(find.replace(/=.*/s, ""))) {
-    return planLagSearch(loaded, find);
+    return planLagSearch(loaded, find, lag);
   }
   if (find !== undefined) {
     const { path, text, isInteger } = parseAssignment(loaded, find);
@@ -81,7 +84,7 @@ export async function planSweep(
   );
   requireMeasurableAtSome(
     loaded,
-    points.map((point) => withSettings(loaded, point)),
+    points.map((point) => withSettings(loaded, { ...lag, ...point })),
   );
   return { kind: "grid", settings, points };
 }
@@ -94,17 +97,20 @@ export function regionsInUse(loaded: LoadedScenario): readonly string[] {
   return [...candidatesOf(loaded), ...named];
 }
 
-function planLagSearch(loaded: LoadedScenario, find: string): SweepPlan {
-  const [path = "", text = `${LAG_RANGE_MS.low}..${LAG_RANGE_MS.high}`] = find.split(/=(.*)/s);
-  const range = parseRange(text, { isInteger: true });
-  // A plain number is in ms, as for --lag.
-  const at = (lagMs: number): LoadedScenario => withSettings(loaded, { [path]: lagMs });
-  const [none, low, high] = [at(0), at(range.low), at(range.high)];
-  requireMeasurableAtSome(loaded, [low, high]);
-  const regions = high.topology.regions
+function planLagSearch(loaded: LoadedScenario, find: string, lag: Settings): SweepPlan {
+  const [path = "", text] = find.split(/=(.*)/s);
+  const at = (lagMs: number): LoadedScenario => withSettings(loaded, { ...lag, [path]: lagMs });
+  const [without, delayed] = [at(0).topology, at(1).topology];
+  const regions = delayed.regions
     .map(({ region }) => region)
-    .filter((region) => replicationDelayMsOf(high.topology, region) > replicationDelayMsOf(none.topology, region));
-  return { kind: "find-lag", path, range: { ...range, kind: "duration" }, regions };
+    .filter((region) => replicationDelayMsOf(delayed, region) > replicationDelayMsOf(without, region));
+  // A plain number is in ms, as for --lag.
+  const range: SettingRange =
+    text === undefined
+      ? defaultLagRange(Math.min(...regions.map((region) => rttMsToPrimary(delayed, region) / 2)))
+      : { ...parseRange(text, { isInteger: true }), kind: "duration" };
+  requireMeasurableAtSome(loaded, [at(range.low), at(range.high)]);
+  return { kind: "find-lag", path, range, regions };
 }
 
 async function planPlacements(

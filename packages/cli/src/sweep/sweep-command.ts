@@ -6,6 +6,7 @@ import { counted, formatSeconds, KvorumError, shellWord } from "@kvorum/base";
 import { loadTopology } from "@kvorum/cluster";
 import type { SeedRange } from "@kvorum/fault-search/corpus";
 import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/runtime/files";
+import type { Report } from "@kvorum/scenario";
 import { findScenario } from "@kvorum/scenario/find";
 import { loadOnTopology, withOverrides } from "@kvorum/scenario/loading";
 import { magnitudeOf, parseSettings, type Settings, type SettingValue } from "@kvorum/scenario/settings";
@@ -65,10 +66,11 @@ export async function runSweepCommand(context: CliContext, name: string, options
     const startedAtMs = performance.now();
     const lag = lagSettingsOf(options);
     const shared = { loaded, topology, lag, on, command, interruption, isStrict: options.strict === true };
-    const plan = await planSweep(await withOverrides(loaded, lag), question, async () => {
+    const runUnchanged = async (): Promise<Report | undefined> => {
       await using first = new PointRunner(context, { ...shared, seeds: seedsFor(1, range) });
       return await first.runUnchanged();
-    });
+    };
+    const plan = await planSweep(await withOverrides(loaded, lag), question, { lag, runUnchanged });
     const seeds = seedsFor(plan.kind === "grid" ? plan.points.length : 1, range);
     const runner = new PointRunner(context, { ...shared, seeds });
     const conclude = async (outcome: Outcome): Promise<Sweep> => {

@@ -31,6 +31,15 @@ export interface LagSearch {
 
 export const NO_LAG: SettingValue = settingValueOf(0, "duration");
 
+/** A delay below the network's own time has no effect, so the scan starts above it. @param oneWayMs to the nearest delayed region */
+export function defaultLagRange(oneWayMs: number): SettingRange {
+  const widest = { ...LAG_RANGE_MS, kind: "duration" } as const;
+  const low = scanOf(widest)
+    .map(lagMsOf)
+    .find((ms) => ms > oneWayMs);
+  return { ...widest, low: low ?? widest.low };
+}
+
 /** @returns null when interrupted */
 export async function findLag({
   range,

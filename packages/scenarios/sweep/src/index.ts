@@ -1,6 +1,6 @@
 export { type Boundary, findBoundary } from "./find-boundary.ts";
-export { checkLagPoint, findLag, NO_LAG } from "./find-lag.ts";
-export { LAG_RANGE_MS, PLACEMENTS_SIMULATED } from "./limits.ts";
+export { checkLagPoint, defaultLagRange, findLag, NO_LAG } from "./find-lag.ts";
+export { PLACEMENTS_SIMULATED } from "./limits.ts";
 export { predictCapacity } from "./predict-capacity.ts";
 export { defaultCandidates, rankPlacements } from "./rank-placements.ts";
 export { countTooCloseToCall, findingsOf, orderPoints, type Sweep } from "./sweep.ts";

@@ -29,7 +29,7 @@ export function lagLines(result: LagResult, path: string, points: readonly Sweep
     return [
       result.outcome === "passes"
         ? `${passes} at all ${points.length} values tried, ${upTo}.`
-        : `No read reached a delayed replica, so nothing changes ${upTo}. Strong reads never use a replica.`,
+        : `${passes} ${upTo}, but no read reached a delayed replica. Strong reads never do.`,
       ...known,
       ...(known.length === 0 ? [] : ownWriteAdvice(baseline)),
     ];

@@ -35,3 +35,28 @@ test.each([
 test("startDate is refused on real time", async () => {
   await expect(createCluster("local", { startDate: "2028-01-01", time: "real" })).rejects.toThrow("needs virtual time");
 });
+
+test.each([
+  ["2s", [null, null]],
+  [2_000, [null, null]],
+  [{ Singapore: "2s" }, ["tea", null]],
+])("lag %j: the delayed regions apply a write after 2 s", async (lag, afterOneSecond) => {
+  await using cluster = await createCluster("deploy", { lag });
+  const clients = ["europe-west3", "asia-southeast1"].map((region) => cluster.client(region));
+  const read = () => Promise.all(clients.map(async (kv) => (await kv.get(["a"], { consistency: "eventual" })).value));
+  await cluster.client("us-east4").set(["a"], "tea");
+  await cluster.advance(1_000);
+  expect(await read()).toEqual(afterOneSecond);
+  await cluster.advance(1_100);
+  expect(await read()).toEqual(["tea", "tea"]);
+});
+
+test.each([
+  ["deploy", "2", 'found "2"'],
+  ["deploy", Number.NaN, "found NaN"],
+  ["deploy", { Virginia: "2s" }, "it is the primary region"],
+  ["deploy", { Tokyo: "2s" }, 'no region "Tokyo"'],
+  ["local", "2s", "its only region is the primary"],
+])("lag: %s refuses %j", async (topology, lag, message) => {
+  await expect(createCluster(topology, { lag })).rejects.toThrow(message);
+});
