@@ -45,12 +45,14 @@ function errorsOfFunction(rows: readonly FunctionRow[], region: string | null): 
   const name = rows[0]?.name ?? "";
   const subject = region === null ? name : `from ${placeOf(region)}, ${name}`;
   const exceptions = rows.flatMap((row) =>
-    row.exceptions.map(({ kind, place, text, count }) => ({
-      id: JSON.stringify([name, region, kind, place]),
-      text: `${subject} fails${place === null ? "" : ` at ${place}`}: ${text.replace(/^AssertionError: /, "")}`,
-      count,
-      outOf: sumOf(rows, ({ functionMs, failed }) => functionMs.count + failed),
-    })),
+    row.exceptions
+      .filter(({ kind }) => !isStatus(row, kind))
+      .map(({ kind, place, text, count }) => ({
+        id: JSON.stringify([name, region, kind, place]),
+        text: `${subject} fails${place === null ? "" : ` at ${place}`}: ${text.replace(/^AssertionError: /, "")}`,
+        count,
+        outOf: sumOf(rows, ({ functionMs, failed }) => functionMs.count + failed),
+      })),
   );
   const responses = rows.flatMap(({ statuses = {} }) => Object.entries(statuses));
   const statuses = responses
@@ -64,6 +66,11 @@ function errorsOfFunction(rows: readonly FunctionRow[], region: string | null): 
   return [...Map.groupBy([...exceptions, ...statuses], ({ id }) => id).values()].flatMap((same) =>
     same.slice(0, 1).map((first) => ({ ...first, count: sumOf(same, ({ count }) => count) })),
   );
+}
+
+/** A server error fails its operation, and is among the statuses too. */
+function isStatus({ statuses = {} }: FunctionRow, kind: string): boolean {
+  return Object.keys(statuses).some((status) => kind === `status ${status}`);
 }
 
 /** A one-sided z-test of two proportions. */

@@ -1,11 +1,8 @@
 // Whether a run tested a user's code only against the network's lag, which is the least that a replica can have.
-import type { Report } from "@kvorum/report";
+import { metricOf, type Report } from "@kvorum/report";
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { isBuiltIn } from "./find-scenario.ts";
 import type { LoadedScenario } from "./load-scenario-file.ts";
-
-/** A script that bounds one of these measures the lag, and does not test its code against it. */
-const LAG_METRIC = /LagMs$|^timeToVisibleMs$|^staleReads\.stalenessMs$/;
 
 export function isBestCaseLag(report: Report, { file, scenario }: LoadedScenario): boolean {
   const { topology, readsServed = [], faults, conditions } = report;
@@ -24,6 +21,8 @@ export function isBestCaseLag(report: Report, { file, scenario }: LoadedScenario
   );
 }
 
+/** A script with such a bound measures the lag, and does not test its code against it. */
 function isBoundOnLag(expectation: Expectation): boolean {
-  return LAG_METRIC.test("of" in expectation ? expectation.of : expectation.metric);
+  const { endsAt, measuredBy } = metricOf(expectation);
+  return endsAt !== null || measuredBy === "probe";
 }
