@@ -63,6 +63,9 @@ const COMMON_RULES: readonly Rule[] = [
 ];
 
 export const PAGE_RULES: Readonly<Record<string, PageRules>> = {
+  "README.md": {
+    setup: `sed -n '/save as checkout.ts/,/^\`\`\`$/p' node_modules/kvorum/docs/guides/find-lag.md | sed '1,2d;$d' > checkout.ts`,
+  },
   "docs/guides/audit.md": {
     setup: `${CLUSTER} | grep ^export > variables
       echo 'import { openKv } from "kvorum";
