@@ -1,5 +1,5 @@
 // What an import from a file says about its target, and what `export --to-deno` leaves on disk.
-import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { openKv as openDenoKv } from "@deno/kv";
 import { openKv } from "@kvorum/embedded";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -33,6 +33,16 @@ test("import: counts the target's records that the source lacks, whatever the or
   expect(await importText(project, "")).toEqual({ ok: true, records: 0, otherRecords: 1_201 });
   expect(await importText(project, lines(1_200) + line("new"))).toEqual({ ok: true, records: 1_201 });
   expect((await project.pipe(lines(1_200), "import", ...STORE)).stdout).toContain("already had 1 record that");
+});
+
+test("import: through a symbolic link, it finds the records that are only in SQLite's write-ahead log", async () => {
+  const project = new Project();
+  const source = await openDenoKv(project.pathOf("source.sqlite3"));
+  onTestFinished(() => source.close());
+  await source.set(["a"], 1);
+  symlinkSync(project.pathOf("source.sqlite3"), project.pathOf("link"));
+  expect(statSync(project.pathOf("source.sqlite3-wal")).size).toBeGreaterThan(0);
+  expect(await project.json("import", "--from-deno", "link", ...STORE)).toMatchObject({ records: 1 });
 });
 
 test("import: stops counting in a large target, and says so", async () => {

@@ -166,7 +166,7 @@ function report({ record, backup }: PreparedCluster, { topology, data }: Restore
   const named = topology === TOPOLOGY_DEFAULT ? "" : ` --topology ${shellWord(topology)}`;
   const next =
     record.site.kind === "hosts"
-      ? `stop all datacenters, put ${data}/DATACENTER/data in place of each one's data directory, and only then start them`
+      ? `stop all datacenters, put ${data}/DATACENTER/data in place of each one's data directory unless it is there already, and only then start them`
       : `start it with: kvorum up --data ${shellWord(data)}${named}`;
   const { archives } = backup.header;
   const reminders = archives.map(

@@ -56,7 +56,8 @@ export function followPointer(path: string): string {
   const pointer = readPointer(path);
   if (pointer === undefined) {
     throw new KvorumError("data_mismatch", `open ${path}: the file is not a kvorum store, and was left unchanged`, {
-      remedy: "open another path; `kvorum import --from-deno` copies Deno's SQLite database",
+      remedy:
+        "open another path; if it is Deno's SQLite database, move it aside with its -wal file, and copy it back with `kvorum import --from-deno`",
     });
   }
   const directory = join(realpathSync(path) + SUFFIX, pointer.id);

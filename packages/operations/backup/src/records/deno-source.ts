@@ -1,5 +1,5 @@
 // Reads raw records from a Deno KV SQLite file: Deno's key and value encodings are byte-identical to kvorum's.
-import { existsSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import type { DatabaseSync, SQLOutputValue } from "node:sqlite";
 import { pathToFileURL } from "node:url";
 import { bytesToHex, createWallMs, hexToBytes, KvorumError } from "@kvorum/base";
@@ -51,8 +51,10 @@ const LOG_SUFFIX = "-wal";
  */
 async function openDatabase(file: string): Promise<DatabaseSync> {
   const { DatabaseSync } = await loadSqlite("--from-deno");
-  const url = pathToFileURL(file);
-  const hasLog = existsSync(`${file}${LOG_SUFFIX}`);
+  // SQLite keeps the log beside the target of a symbolic link.
+  const path = existsSync(file) ? realpathSync(file) : file;
+  const url = pathToFileURL(path);
+  const hasLog = existsSync(`${path}${LOG_SUFFIX}`);
   if (!hasLog) {
     url.searchParams.set("immutable", "1");
   }
@@ -61,7 +63,9 @@ async function openDatabase(file: string): Promise<DatabaseSync> {
     database.exec("select v_encoding from kv limit 1");
     return database;
   } catch (cause) {
-    const remedy = hasLog ? `; if its directory is read-only, copy it and its ${LOG_SUFFIX} file to another` : "";
+    const remedy = hasLog
+      ? `; if its directory is read-only, copy it and its ${LOG_SUFFIX} file to another`
+      : `; if it is a copy, copy its ${LOG_SUFFIX} file too`;
     throw new KvorumError("invalid_argument", `--from-deno: ${file} is not a readable Deno KV file${remedy}`, {
       cause,
     });
