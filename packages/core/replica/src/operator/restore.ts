@@ -51,7 +51,7 @@ export async function restoreStores(
 }
 
 /**
- * Begins the new history on the state that the stores hold, and drops the log. Like `restoreStores`, it is not atomic.
+ * Begins the new history on the state that the stores hold, and drops the log. Only a replica without peers recovers from a crash in between.
  * Precondition: the state has applied the whole log.
  */
 export async function restoreInPlace(

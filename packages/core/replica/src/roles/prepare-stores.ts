@@ -53,7 +53,12 @@ async function alignLogWithState(options: StateRepairOptions): Promise<void> {
     await repairState(options);
   }
   const base = baseOf(state);
-  if (log.termAt(base.index) !== base.term) {
+  if (base.epoch > log.lineage.epoch && options.peers.length === 0) {
+    // An import began an epoch in the state (restoreInPlace). Without a checkpoint, a power failure after the reset would lose the state.
+    await state.checkpoint();
+    const lineage = { epoch: base.epoch, promised: null, resetting: false };
+    await log.reset(base, { hardState: hardStateAt(log.hardState, base.index), lineage });
+  } else if (log.termAt(base.index) !== base.term) {
     // A snapshot was installed, but the log was not yet reset to its base.
     await log.reset(base, { hardState: hardStateAt(log.hardState, base.index) });
   }

@@ -1,3 +1,5 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { openKv, STORE_IDENTITY } from "@kvorum/embedded";
 import { createTestDirectory } from "@kvorum/runtime/testing";
 import { openLmdbStores } from "@kvorum/storage";
@@ -19,14 +21,25 @@ test("beginStoreEpoch: the store keeps its records, and continues in the epoch a
   expect(await append(directory)).toEqual({ versionstamp: expect.stringMatching(/^0101/), records: 2 });
 });
 
-test("beginStoreEpoch: a store whose state has changed without its log is refused as unfinished", async () => {
-  const directory = createTestDirectory();
-  await append(directory);
-  {
-    await using stores = await openLmdbStores({ directory, identity: STORE_IDENTITY, isAlone: true });
-    const reset = vi.spyOn(Object.getPrototypeOf(stores.log), "reset").mockRejectedValueOnce(new Error("killed"));
-    onTestFinished(() => reset.mockRestore());
-  }
-  await expect(beginStoreEpoch(directory, OF_DEPLOY)).rejects.toThrow("killed");
-  await expect(append(directory)).rejects.toMatchObject({ code: "data_mismatch" });
-});
+test.for([
+  ["state", "checkpoint"],
+  ["log", "reset"],
+] as const)(
+  "beginStoreEpoch: a store that was interrupted at %s.%s opens with its records",
+  async ([store, method]) => {
+    const directory = createTestDirectory();
+    await append(directory);
+    {
+      await using stores = await openLmdbStores({ directory, identity: STORE_IDENTITY, isAlone: true });
+      const step = vi.spyOn(Object.getPrototypeOf(stores[store]), method).mockRejectedValueOnce(new Error("killed"));
+      onTestFinished(() => step.mockRestore());
+    }
+    await expect(beginStoreEpoch(directory, OF_DEPLOY)).rejects.toThrow("killed");
+    for (const records of [2, 3]) {
+      expect(await append(directory)).toEqual({ versionstamp: expect.stringMatching(/^0101/), records });
+    }
+    // An empty mark stands for a power failure, after which the state is rebuilt from the checkpoint and the log.
+    writeFileSync(join(directory, "lock"), "");
+    expect(await append(directory)).toEqual({ versionstamp: expect.stringMatching(/^0101/), records: 4 });
+  },
+);

@@ -1,14 +1,11 @@
 // Moves an embedded store into a later epoch, so that its versionstamps sort after those of the data that it imports.
 // The store continues as if it had been restored from its own backup.
-import { mkdir, rmdir } from "node:fs/promises";
-import { join } from "node:path";
 import { codeOf } from "@kvorum/base";
 import { STORE_CONFIGURATION, STORE_IDENTITY } from "@kvorum/embedded";
 import { parseVersionstampHex, partsOfVersionstamp } from "@kvorum/keyspace";
 import { readAppliedState } from "@kvorum/kv";
 import { restoreInPlace } from "@kvorum/replica";
-import { syncDirectory } from "@kvorum/runtime/platform";
-import { openLmdbStores, RESTORING_DIRECTORY } from "@kvorum/storage";
+import { openLmdbStores } from "@kvorum/storage";
 import { IMPORT_SOURCE_EPOCH_MAX } from "../limits.ts";
 import { drawRestore } from "./restore-cluster.ts";
 
@@ -32,13 +29,8 @@ export async function beginStoreEpoch(directory: string, after: string): Promise
       return "unapplied";
     }
     const restore = { ...drawRestore(index, STORE_CONFIGURATION), afterEpoch };
-    // The state and the log change one after the other. If the process ends in between, the marker keeps the store from being used.
-    const marker = join(directory, RESTORING_DIRECTORY);
-    await mkdir(marker);
-    await syncDirectory(directory);
+    // If the process ends between the change of the state and that of the log, the next open completes it, as after a snapshot.
     await restoreInPlace(stores, { restore, datacenter: STORE_IDENTITY.datacenter });
-    await rmdir(marker);
-    await syncDirectory(directory);
     return "begun";
   } catch (error) {
     if (codeOf(error) === "data_locked") {
