@@ -129,3 +129,5 @@ export const COMPOSE_START = {
   /** How much of the output of Compose is kept for a failure. A first start prints about 200 lines. */
   outputLinesMax: 1_000,
 } as const;
+/** An import counts the target's other records for this long, or as long as it took itself. From a distant region each batch is a round trip. */
+export const IMPORT_COUNT_MS = 2_000;

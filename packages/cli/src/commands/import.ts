@@ -189,6 +189,10 @@ async function describeOthers(target: ImportTarget): Promise<Finding> {
     return { fields: { otherRecords: null }, text };
   }
   const { count, isLowerBound } = others;
+  if (count === 0 && isLowerBound) {
+    const text = "the target may have records that are not in the source; the count was stopped before it found any\n";
+    return { fields: { otherRecords: 0, isLowerBound }, text };
+  }
   const found = `${isLowerBound ? "at least " : ""}${counted(count, "record")}`;
   const text = `the target already had ${found} that the source does not have; an import deletes nothing\n`;
   return count === 0

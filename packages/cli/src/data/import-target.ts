@@ -6,7 +6,7 @@ import { type Versionstamp, versionstampToHex } from "@kvorum/keyspace";
 import type { Submitter } from "@kvorum/sdk";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { ClientOptions } from "../frame/client.ts";
-import { IMPORT_EPOCH_ATTEMPTS } from "../limits.ts";
+import { IMPORT_COUNT_MS, IMPORT_EPOCH_ATTEMPTS } from "../limits.ts";
 import { findStore, type StoreOptions, withStoreOrCluster } from "./embedded-store.ts";
 import type { TargetState } from "./import-position.ts";
 
@@ -45,6 +45,7 @@ export class ImportTarget implements Disposable {
   readonly access: DatabaseReader;
   readonly #directory: string | undefined;
   readonly #signal: AbortSignal;
+  readonly #openedAtMs = performance.now();
   #submitter: Submitter;
   /** Undefined until the target is inspected, or an earlier run is continued. */
   #state: TargetState | undefined;
@@ -121,7 +122,8 @@ export class ImportTarget implements Disposable {
       return { count: 0, isLowerBound: false };
     }
     try {
-      return await countOlderRecords(this.access, this.#state?.firstCommit, this.#signal);
+      const durationMsMax = Math.max(IMPORT_COUNT_MS, performance.now() - this.#openedAtMs);
+      return await countOlderRecords(this.access, this.#state?.firstCommit, { signal: this.#signal, durationMsMax });
     } catch (error) {
       return { problem: this.#signal.aborted ? "the count was interrupted" : KvorumError.from(error).message };
     }

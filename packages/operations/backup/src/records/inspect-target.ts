@@ -5,7 +5,7 @@ import { ALL_KEYS, type DatabaseReader, readBatches, readOnce } from "./read-bat
 
 export interface OlderRecords {
   readonly count: number;
-  /** The count stopped at its limit. */
+  /** The count stopped at its limit of records or of time. */
   readonly isLowerBound: boolean;
 }
 
@@ -24,16 +24,24 @@ export async function probeDatabase(
  * An import rewrites every key of its source, so the records that are older than its first commit are not in the source. Counting
  * them needs no list of keys, and works for a source in any order.
  * @param firstCommit in hex; undefined if nothing was written
+ * @param durationMsMax the first batch that ends after this is the last
  * @throws KvorumError of a read; the signal's reason
  */
 export async function countOlderRecords(
   reader: DatabaseReader,
   firstCommit: string | undefined,
-  signal: AbortSignal,
+  { signal, durationMsMax }: { readonly signal: AbortSignal; readonly durationMsMax: number },
 ): Promise<OlderRecords> {
+  const endMs = performance.now() + durationMsMax;
   let count = 0;
+  let isLate = false;
   for await (const entries of readBatches(reader, ALL_KEYS)) {
     signal.throwIfAborted();
+    // Only now is it known that records are left.
+    if (isLate) {
+      return { count, isLowerBound: true };
+    }
+    isLate = performance.now() > endMs;
     for (const { versionstamp } of entries) {
       count += firstCommit === undefined || versionstampToHex(versionstamp) < firstCommit ? 1 : 0;
     }
