@@ -94,6 +94,21 @@ test("a mock's own timeout does not overtake its short work that is not tracked"
   expect(await runTest("node", program)).toEqual({ result: ["rate", "rate", "rate"], warnings: [] });
 });
 
+test("a mock's own timeout does not overtake such work after the mock has slept", async () => {
+  const program = `const realTimeout = setTimeout, result = [];
+    globalThis.fetch = async () => {
+      if (result.length !== 1) await sleep(100);
+      return await new Promise((resolve, reject) => {
+        realTimeout(resolve, 1, new Response("rate"));
+        setTimeout(reject, 5_000, "timed out");
+      });
+    };
+    routeOpenKv(cluster, { virtualTime: true });
+    setInterval(() => text("https://api.invalid").catch(String).then((it) => result.push(it)), DAY_MS);
+    await cluster.advance(3.5 * DAY_MS)`;
+  expect(await runTest("node", program)).toEqual({ result: ["rate", "rate", "rate"], warnings: [] });
+});
+
 test.for(RUNTIMES)("%s: a mock's endless stream arrives as its timers produce it", async (runtime) => {
   const program = `globalThis.fetch = async () =>
       new Response(new ReadableStream({ start: (it) => void setInterval(() => it.enqueue(new Uint8Array(1)), 1_000) }));

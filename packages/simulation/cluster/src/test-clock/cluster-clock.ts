@@ -73,10 +73,8 @@ export class ClusterClock implements ApplicationClock {
   #callAfter(delayMs: number, callback: () => void, timer: Timer): () => void {
     const { testTime, nowMs } = this.#cluster;
     const pending = { atMs: nowMs + delayMs, period: testTime?.causes.period ?? 0 };
-    const fetch = findCurrentFetch();
     const fire = (): void => {
       testTime?.causes.resume(pending.period);
-      fetch?.timerFired();
       // Its server may now answer a fetch, which a skip to the timer of a later fetch would overtake.
       if (this.#holds.size > 0 && [...this.#holds].some(({ lastPeriod }) => lastPeriod < pending.period)) {
         this.endSkip();
@@ -85,7 +83,7 @@ export class ClusterClock implements ApplicationClock {
     };
     const cancel = this.#cluster.callAt(pending.atMs, fire);
     this.#pending.set(timer, pending);
-    const resumeFetch = fetch?.timerStarted(timer);
+    const resumeFetch = findCurrentFetch()?.timerStarted(timer);
     return () => {
       this.#pending.delete(timer);
       cancel();

@@ -16,8 +16,8 @@ export class Fetches {
   readonly #untracked: UntrackedWork;
   readonly #inFlight = new Set<TrackedFetch>();
   readonly #histories: Record<FetchFunction, History> = {
-    imported: { hasLastStalled: false, suspendsCalls: true, hasSlept: false },
-    mock: { hasLastStalled: false, suspendsCalls: true, hasSlept: false },
+    imported: { hasLastStalled: false, suspendsCalls: true },
+    mock: { hasLastStalled: false, suspendsCalls: true },
   };
   /** The real time for which fetches have held a wait at one instant of the clock, counted up to `realAtMs`. */
   #held = { clockAtMs: 0, realAtMs: 0, durationMs: 0 };

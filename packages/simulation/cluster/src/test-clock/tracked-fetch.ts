@@ -9,8 +9,6 @@ import { TIMER_SKIP_AFTER_MS } from "./limits.ts";
 export interface History {
   hasLastStalled: boolean;
   suspendsCalls: boolean;
-  /** One has answered after a timer of its own, so its timers are sleeps and not timeouts. */
-  hasSlept: boolean;
 }
 
 const CURRENT_FETCH = new AsyncLocalStorage<TrackedFetch>();
@@ -35,7 +33,6 @@ export class TrackedFetch {
   /** Runs while it has a timer that may be the timeout of real work. */
   #quietTimer: NodeJS.Timeout | undefined;
   #hasBeenQuiet = false;
-  #hasTimerFired = false;
 
   constructor(history: History, caller: TrackedFetch | undefined, startHold: () => () => void) {
     this.#history = history;
@@ -47,7 +44,6 @@ export class TrackedFetch {
     this.#update();
     try {
       const response = await CURRENT_FETCH.run(this, send);
-      this.#history.hasSlept ||= this.#hasTimerFired;
       this.#phase = "body";
       this.#update();
       await CURRENT_FETCH.run(this, () => readBodyAhead(response, this.#bodyReleased.promise));
@@ -75,12 +71,10 @@ export class TrackedFetch {
     void Promise.resolve().then(() => this.#update());
     return () => {
       this.#timers.delete(timer);
+      // A sleep may be followed by a request with a timeout.
+      this.#hasBeenQuiet &&= this.#phase !== "request";
       this.#update();
     };
-  }
-
-  timerFired(): void {
-    this.#hasTimerFired = true;
   }
 
   /** A mock that waits for this fetch would otherwise stall in turn. */
@@ -115,10 +109,11 @@ export class TrackedFetch {
       this.#quietTimer = undefined;
       return false;
     }
-    if (this.#history.hasSlept || this.#hasBeenQuiet) {
+    if (this.#hasBeenQuiet) {
       return true;
     }
     this.#quietTimer ??= realTime.setTimeout(() => {
+      this.#quietTimer = undefined;
       this.#hasBeenQuiet = true;
       this.#update();
     }, TIMER_SKIP_AFTER_MS);
