@@ -1,6 +1,6 @@
-// A close does not fail the work that a tick has begun. An unhandled rejection would end these programs without a result.
+// The work that a tick has begun settles at a close, and does not fail the test. An unhandled rejection would end these programs without a result.
 import { expect, test } from "vitest";
-import { RUNTIMES } from "./project.ts";
+import { Project, RUNTIMES } from "./project.ts";
 import { runTest } from "./run-test.ts";
 
 const ADVANCE = "await remote.advance(60_000)";
@@ -15,6 +15,18 @@ const CASES = {
   "a chain with a file": ["", "await files.readFile(import.meta.filename)", ADVANCE, 3],
   "a chain with a fetch": ['const url = await serve(() => "rate")', "await text(url)", ADVANCE, 3],
   "a chain with a sleep": ["", "await sleep(1)", ADVANCE, 2],
+  "a chain that cleans up": [
+    "",
+    'try { for (;;) await kv.get(["a"]); } finally { await kv.delete(["a"]); }',
+    ADVANCE,
+    2,
+  ],
+  "a chain that wraps its error": [
+    "",
+    'for (;;) await kv.get(["a"]).catch((cause) => { throw new Error("job", { cause }); })',
+    ADVANCE,
+    2,
+  ],
   "a chain with a fetch that never ends": [
     "globalThis.fetch = () => new Promise(() => {})",
     'await fetch("/")',
@@ -23,28 +35,95 @@ const CASES = {
   ],
   "an endless chain": ["", 'for (;;) await kv.get(["a"])', ADVANCE, 2],
   "a partition": ['remote.partition("asia-southeast1")', "", ADVANCE, 1],
-  "a handle that is closed first": ["", "", `${ADVANCE}; kv.close()`, 1],
-  "a routing that is disposed first": ["", "", `${ADVANCE}; routing[Symbol.dispose]()`, 1],
+  "a handle that is closed first": ["", "", `${ADVANCE}; kv.close()`, 2],
+  "a routing that is disposed first": ["", "", `${ADVANCE}; routing[Symbol.dispose]()`, 2],
 } as const;
 
 test.for(RUNTIMES.flatMap((runtime) => Object.entries(CASES).map((it) => [runtime, ...it] as const)))(
   "%s: the last tick does not fail the test: %s",
   async ([runtime, , [setup, between, end, steps]]) => {
     const program = `let result = 0;
+      const ended = Promise.withResolvers();
       {
         await using remote = await createCluster("deploy");
         ${setup};
         const routing = routeOpenKv(remote, { region: "asia-southeast1", virtualTime: true }), kv = await Deno.openKv();
         setInterval(async () => {
-          result++; await kv.set(["a"], 1);
-          result++; ${between}; await kv.set(["a"], 2);
-          result++;
+          try {
+            result++; await kv.set(["a"], 1);
+            result++; ${between}; await kv.set(["a"], 2);
+            result++;
+          } finally { ended.resolve(); }
         }, 60_000);
         ${end};
       }
+      ${setup.includes("new Promise(() => {})") ? "" : "await ended.promise;"}
       ${CLOSED}`;
     const { result } = await runTest(runtime, program, 'import files from "node:fs/promises";');
     expect(result).toBe(steps);
+  },
+);
+
+test.for(RUNTIMES)(
+  "%s: a teardown gets the error of the last tick, and other rejections are still reported",
+  async (runtime) => {
+    const program = `const result = [];
+    process.on("unhandledRejection", (error) => result.push("unhandled " + (error.code ?? error.name)));
+    process.on("warning", ({ name }) => result.push(name));
+    routeOpenKv(cluster, { virtualTime: true });
+    const kv = await Deno.openKv();
+    cluster.pause("local");
+    let tick;
+    setInterval(() => (tick = (async () => void (await kv.get(["a"])))()), 1_000);
+    await cluster.advance(1_000);
+    await cluster.close(); ${CLOSED};
+    result.push(await tick.catch(() => "rejected"));
+    void Promise.reject(new RangeError()); ${CLOSED};
+    await createCluster("local");
+    void (async () => await kv.get(["a"]))(); ${CLOSED}`;
+    expect((await runTest(runtime, program)).result).toEqual([
+      "rejected",
+      "unhandled RangeError",
+      "unhandled cluster_not_found",
+    ]);
+  },
+);
+
+test.for(RUNTIMES)("%s: timers work at once after a close that is not awaited", async (runtime) => {
+  const program = `routeOpenKv(cluster, { virtualTime: true });
+    const kv = await Deno.openKv(), result = [];
+    let tick;
+    setInterval(() => (tick = kv.set(["a"], 1).then(() => sleep(10)).then(() => "tick")), 1_000);
+    await cluster.advance(1_000);
+    const closed = cluster.close();
+    globalThis.fetch = async () => new Response("the next test's stub");
+    await sleep(10);
+    await closed;
+    result.push(await tick, await text("data:,real"))`;
+  expect((await runTest(runtime, program)).result).toEqual(["tick", "the next test's stub"]);
+});
+
+test.for(["node --test", "deno test -A --no-check"])(
+  "%s passes and exits, with a job that is cut off and one that schedules its next run",
+  async (command) => {
+    using project = new Project({
+      "user.test.mjs": `import { createCluster, routeOpenKv } from "kvorum/testing";
+      import nodeTest from "node:test";
+      const test = globalThis.Deno?.test ?? nodeTest;
+      for (const region of ["us-east4", "asia-southeast1"]) {
+        test(region, async () => {
+          await using cluster = await createCluster("deploy");
+          routeOpenKv(cluster, { region, virtualTime: true });
+          using kv = await Deno.openKv();
+          cluster.partition("asia-southeast1");
+          const run = async () => { await kv.set(["a"], 1); setTimeout(run, 3_600_000); };
+          setTimeout(run, 60_000);
+          await cluster.advance(60_000);
+        });
+      }`,
+    }).install();
+    const { exitCode, stdout, stderr } = await project.run([...command.split(" "), "user.test.mjs"]);
+    expect([exitCode, stdout], stderr).toEqual([0, expect.stringMatching(/pass 2|2 passed/)]);
   },
 );
 
@@ -73,7 +152,7 @@ test.for([
   expect((await runTest("node", program)).result).toBe("BadResource");
 });
 
-test("a listener whose handler's call never settled continues on the next cluster", async () => {
+test("a listener whose handler's call failed at a close continues on the next cluster", async () => {
   const program = `routeOpenKv(cluster, { virtualTime: true });
     const kv = await Deno.openKv(), result = [];
     void kv.listenQueue(async (message) => {

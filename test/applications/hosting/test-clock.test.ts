@@ -147,10 +147,10 @@ test.for(Object.entries(MOCKS))("a closed cluster leaves no clock behind, in any
 });
 
 test.for(RUNTIMES)(
-  "%s: a close removes a stub of fetch that was set after the routing, and puts back no removed mock",
+  "%s: only a close removes a stub of fetch that was set after the routing, and puts back no removed mock",
   async (runtime) => {
     const program = `const result = [];
-    for (const order of ["route stub close", "stub route reset close", "route stub close reset", "stub route reset close", "stub route stub close"]) {
+    for (const order of ["route stub close", "stub route reset close", "route stub close reset", "stub route reset close", "route stub route close", "stub route stub close", "route stub stub route"]) {
       const cluster = await createCluster("local"), saved = [];
       const steps = {
         route: () => routeOpenKv(cluster, { virtualTime: true }), close: () => cluster.close(),
@@ -160,7 +160,15 @@ test.for(RUNTIMES)(
       for (const step of order.split(" ")) await steps[step]();
       result.push(await text("data:,real"));
     }`;
-    expect((await runTest(runtime, program)).result).toEqual(["real", "real", "real", "real", "stub 1"]);
+    expect((await runTest(runtime, program)).result).toEqual([
+      "real",
+      "real",
+      "real",
+      "real",
+      "real",
+      "stub 1",
+      "stub 2",
+    ]);
   },
 );
 
@@ -190,6 +198,16 @@ test("a long computation in a worker meets a timeout that it would meet in real 
     const answer = once(new threads.Worker(code, { eval: true }), "message");
     const [result] = await Promise.all([Promise.race([answer, sleep(60_000)]), cluster.advance(DAY_MS)])`;
   expect(await runTest("node", program, THREADS)).toEqual({ result: ["done"], warnings: [] });
+});
+
+test("a wait that ends while a worker computes gets a warning", async () => {
+  const program = `routeOpenKv(cluster, { virtualTime: true });
+    let worker;
+    setTimeout(() => (worker = new threads.Worker("for (;;);", { eval: true })), 1_000);
+    await cluster.advance(2_000);
+    const result = await worker.terminate()`;
+  const { warnings } = await runTest("node", program, THREADS);
+  expect(warnings).toEqual([expect.stringMatching(/^main\.mjs:3 a worker.* still busy after 3s of real time$/)]);
 });
 
 test("an eval worker has the mode and the line numbers that it has without kvorum", async () => {

@@ -102,11 +102,6 @@ export class Kv {
     return kv.#session;
   }
 
-  /** @internal False once a new call would throw BadResource. */
-  get acceptsCalls(): boolean {
-    return this.#session.lifecycle.acceptsCalls;
-  }
-
   /** Reads the entry for `key` at the requested consistency. Its value is null if the key does not exist. */
   // Overloaded: with one signature, TypeScript infers a T that includes null when it compares this class with Deno.Kv.
   get<T = unknown>(key: KvKey): Promise<KvEntryMaybe<T>>;

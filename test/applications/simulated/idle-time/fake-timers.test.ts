@@ -126,7 +126,7 @@ function onFakeTimers(startMs: number): Platform {
     list: async () => Object.fromEntries(data),
     advance: (durationMs) => clock.tickAsync(durationMs),
     cutOff: () => {},
-    close: async () => {},
+    close: () => new Promise((resolve) => setImmediate(resolve)),
   };
 }
 

@@ -38,8 +38,19 @@ export interface Recording {
   readonly data: Record<string, string>;
 }
 
-export async function runApplication(application: Application, platform: Platform): Promise<Recording> {
+export async function runApplication(application: Application, given: Platform): Promise<Recording> {
   const { tasks, waitsEndAtMs, close } = application;
+  let callsInFlight = 0;
+  const count = (call: Promise<unknown>): Promise<unknown> => {
+    callsInFlight += 1;
+    return call.finally(() => callsInFlight--);
+  };
+  const platform: Platform = {
+    ...given,
+    set: (key, value) => count(given.set(key, value)),
+    enqueue: (message, delayMs) => count(given.enqueue(message, delayMs)),
+  };
+  let mayFail = false;
   await platform.advance(MINUTE_MS - (platform.now() % MINUTE_MS) + PHASE_MS);
   const startMs = platform.now();
   const events: string[] = [];
@@ -47,10 +58,23 @@ export async function runApplication(application: Application, platform: Platfor
   platform.listen(async (message) =>
     platform.set(message, await underTimeout(platform, platform.perform("fetch", message))),
   );
+  const fail = (name: string, error: unknown): void => {
+    // A close rejects a call that cannot finish. Vitest fails the run if that is reported as unhandled.
+    if (mayFail) {
+      throw error;
+    }
+    see(`${name} fails: ${error}`);
+  };
   const written: Record<string, string> = {};
   const stops = tasks.map((task, i) => {
     const stop = new AbortController();
-    startTask(task, `task ${i}`, { platform, see, written, signal: stop.signal });
+    startTask(task, `task ${i}`, {
+      platform,
+      see,
+      fail: (error) => fail(`task ${i}`, error),
+      written,
+      signal: stop.signal,
+    });
     if (task.stopAtMs !== null) {
       platform.setTimeout(() => stop.abort(), task.stopAtMs);
     }
@@ -65,7 +89,9 @@ export async function runApplication(application: Application, platform: Platfor
     see("a wait ends");
   }
   if (close !== null) {
+    mayFail = close.isCutOff;
     await platform.close(close.by);
+    events.push(`${callsInFlight} calls have not settled`);
   }
   for (const stop of stops) {
     stop.abort();
@@ -80,15 +106,15 @@ export async function runApplication(application: Application, platform: Platfor
 interface TaskContext {
   readonly platform: Platform;
   readonly see: (what: string) => void;
+  /** In an application, this would be an unhandled rejection. */
+  readonly fail: (error: unknown) => void;
   readonly written: Record<string, string>;
   readonly signal: AbortSignal;
 }
 
-function startTask(task: Task, name: string, { platform, see, written, signal }: TaskContext): void {
+function startTask(task: Task, name: string, { platform, see, fail, written, signal }: TaskContext): void {
   const { kind, everyMs, effect } = task;
   let runs = 0;
-  // In an application, this would be an unhandled rejection.
-  const fail = (error: unknown): void => see(`${name} fails: ${error}`);
   const writeTwice = async (key: string): Promise<void> => {
     await platform.set(key, "first");
     await platform.set(key, "second");

@@ -106,10 +106,10 @@ export class EmulatedCluster extends FaultCalls<void> {
       // So that a test can tell which datacenter serves a region.
       seeds: this.topology.regions.flatMap(({ datacenters }) => datacenters.slice(0, 1)),
       name: name === undefined ? "unnamed" : this.#newClientName(name),
-      intercept: this.testTime?.createInterceptor(() => kv.acceptsCalls),
+      intercept: this.testTime?.createInterceptor(),
       idleClock: this.testTime?.clock,
     });
-    const kv: Kv = new Kv({ submitter, consistency, timeoutMs, database, audit });
+    const kv = new Kv({ submitter, consistency, timeoutMs, database, audit });
     this.#clients.push(kv);
     return kv;
   }
@@ -232,8 +232,8 @@ export class EmulatedCluster extends FaultCalls<void> {
   }
 
   /**
-   * Shuts the cluster down. Calls that began during a wait or in a timer finish first, or never settle if they cannot. Any other call
-   * that is still in flight then fails. Idempotent.
+   * Shuts the cluster down. Calls that began during a wait or in a timer finish first, or fail without an unhandled rejection. Any other
+   * call that is still in flight then fails. Idempotent.
    */
   async close(): Promise<void> {
     const finishing = this.testTime?.close();

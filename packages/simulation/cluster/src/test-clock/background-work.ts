@@ -1,9 +1,13 @@
 // The work that no code of the test awaits, such as the KV call of an interval's last tick. If a close failed it, that would be an
-// unhandled rejection. So a close lets it finish, and what cannot finish never settles, like the sleep on a canceled timer.
+// unhandled rejection. So a close lets it finish. What cannot finish is rejected, and that rejection is not reported as unhandled.
 //
 // Work is in the background if it begins during a wait, or continues a timer or other background work. Its origin identifies that chain.
 // A test may sleep on a timer too, so the chain that closes the cluster is the test's own.
+import { KvorumError } from "@kvorum/base";
+import type { Outcome } from "@kvorum/kv";
+import { BadResource } from "@kvorum/sdk";
 import { reactions } from "../simulated/virtual-time.ts";
+import { expectRefusedCalls, expectRejection } from "./expected-rejections.ts";
 
 /** Undefined for the test's code. */
 export type Origin = object | undefined;
@@ -18,16 +22,23 @@ export class BackgroundWork {
   readonly #inFlight = new Set<Work>();
   /** Of the code that runs in this tick. */
   #origin: Origin;
-  #status: "open" | "closing" | "closed" = "open";
-  #closer: Origin;
+  /** Defined once the cluster closes. */
+  #closer: { readonly origin: Origin } | undefined;
 
   constructor(isWaiting: () => boolean) {
     this.#isWaiting = isWaiting;
+    // The next test has begun, and its calls on a closed handle are its own mistakes.
+    expectRefusedCalls(false);
   }
 
   /** Of the calling code. */
   get origin(): Origin {
     return this.#origin;
+  }
+
+  /** Whether the calling code is background work that continues although the cluster closes. */
+  get isCallerInterrupted(): boolean {
+    return this.#isInterrupted(this.#origin);
   }
 
   /** The rest of this tick continues that chain. */
@@ -50,49 +61,57 @@ export class BackgroundWork {
     }
   }
 
-  /** @param isHarmless whether the caller may get this result while the cluster closes */
-  trackCall<T>(result: Promise<T>, isHarmless: (value: T) => boolean): Promise<T> {
-    return this.#track(result, false, (settled) => settled.status === "fulfilled" && isHarmless(settled.value));
+  trackCall(result: Promise<Outcome>): Promise<Outcome> {
+    return this.#track(result, false, (outcome) => {
+      // The SDK would create the same error, but not tell which object that is.
+      if (outcome.kind === "failed" && outcome.code !== "invalid_argument") {
+        throw outcome.code === "closed" ? new BadResource() : new KvorumError(outcome.code, outcome.message);
+      }
+    });
   }
 
   trackFetch<T>(result: Promise<T>): Promise<T> {
-    return this.#track(result, true, ({ status }) => status === "fulfilled");
+    return this.#track(result, true);
   }
 
-  /** Such as a file operation. It always settles, since it may be the test runner's. */
+  /** Such as a file operation. */
   trackLocal<T>(result: Promise<T>): Promise<T> {
-    return this.#track(result, false, undefined);
+    return this.#track(result, false);
   }
 
   startClosing(): void {
-    this.#status = "closing";
-    this.#closer = this.#origin;
-  }
-
-  endClosing(): void {
-    this.#status = "closed";
+    this.#closer = { origin: this.#origin };
   }
 
   /** @param isHeld without a hold, a fetch in flight sleeps on a canceled timer or has stalled */
   canContinue(isHeld: boolean): boolean {
-    return [...this.#inFlight].some(({ origin, isFetch }) => origin !== this.#closer && (isHeld || !isFetch));
+    return [...this.#inFlight].some(({ origin, isFetch }) => this.#isInterrupted(origin) && (isHeld || !isFetch));
   }
 
-  async #track<T>(
-    result: Promise<T>,
-    isFetch: boolean,
-    isHarmless: ((settled: PromiseSettledResult<T>) => boolean) | undefined,
-  ): Promise<T> {
+  #isInterrupted(origin: Origin): boolean {
+    return origin !== undefined && this.#closer !== undefined && origin !== this.#closer.origin;
+  }
+
+  /** @param throwIfFailed for a result that reports its failure as a value */
+  async #track<T>(result: Promise<T>, isFetch: boolean, throwIfFailed?: (value: T) => void): Promise<T> {
     const work = { origin: this.#origin ?? (this.#isWaiting() ? {} : undefined), isFetch };
     if (work.origin !== undefined) {
       this.#inFlight.add(work);
     }
-    const [settled] = await Promise.allSettled([result]);
-    const isInterrupted = this.#inFlight.delete(work) && this.#status !== "open" && work.origin !== this.#closer;
-    if (isInterrupted && isHarmless !== undefined && (this.#status === "closed" || !isHarmless(settled))) {
-      return await new Promise<never>(() => {});
-    }
+    await Promise.allSettled([result]);
+    this.#inFlight.delete(work);
     this.resume(work.origin);
-    return await result;
+    if (!this.#isInterrupted(work.origin)) {
+      return await result;
+    }
+    expectRefusedCalls(true);
+    try {
+      const value = await result;
+      throwIfFailed?.(value);
+      return value;
+    } catch (error) {
+      expectRejection(error);
+      throw error;
+    }
   }
 }

@@ -11,7 +11,7 @@ import {
 import { realTime } from "@kvorum/runtime";
 import { ClusterClock } from "./cluster-clock.ts";
 import { Fetches } from "./fetches.ts";
-import { IMMEDIATES_AWAITED_MAX } from "./limits.ts";
+import { CLOSE_WAIT_MAX, IMMEDIATES_AWAITED_MAX } from "./limits.ts";
 import { watchRealTimers } from "./real-timers.ts";
 import type { TestCluster } from "./test-time.ts";
 import { findCurrentFetch } from "./tracked-fetch.ts";
@@ -22,8 +22,9 @@ import { suspendForWorker } from "./worker-pace.ts";
 let hosted: TestTracker | undefined;
 /** The global `fetch` that `trackSavedFetch` has put in place. */
 let importedFetch: unknown;
-/** The global `fetch` of each earlier routing. A stub that is removed late puts it back. */
-const ENDED_FETCHES = new WeakSet<object>();
+/** The `fetch` that each routing found, by the wrapper that it put there. A stub that is removed late puts that wrapper back. */
+const WRAPPED_FETCHES = new WeakMap<object, unknown>();
+const HOSTING_CLUSTERS = new WeakSet<TestCluster>();
 
 /** Code that saves `fetch` from now on, as a mock or an API client does, is tracked by every later cluster. Until then, calls pass through. */
 export function trackSavedFetch(): void {
@@ -44,7 +45,11 @@ export function hostOnClusterTime(cluster: TestCluster, ended: AbortSignal): voi
   const isApplication = (): boolean => !tracker.isOutside && !ended.aborted;
   const findRealWork = (): TestTracker | undefined => (isApplication() ? tracker : undefined);
   const applicationClock = exceptForFetch(clock, tracker);
-  const findClock = (): ApplicationClock | undefined => (isApplication() ? applicationClock : undefined);
+  const closingClock = createClosingClock();
+  const findClosingClock = (): ApplicationClock | undefined =>
+    cluster.testTime?.background.isCallerInterrupted === true ? closingClock : undefined;
+  const findClock = (): ApplicationClock | undefined =>
+    isApplication() ? (cluster.closing.aborted ? findClosingClock() : applicationClock) : undefined;
   const environment = {
     findClock,
     findRandom: () => undefined,
@@ -53,14 +58,18 @@ export function hostOnClusterTime(cluster: TestCluster, ended: AbortSignal): voi
   cluster.testTime?.observeCalls(() => findCurrentFetch()?.callStarted());
   const foundFetch = globalThis.fetch;
   if (foundFetch !== importedFetch) {
-    interceptCalls(findRealWork)(globalThis, "fetch", ({ fetches }, { real }) => fetches.track("mock", real));
+    interceptCalls(findRealWork, ended)(globalThis, "fetch", ({ fetches }, { real }) => fetches.track("mock", real));
   }
   watchRealTimers(
     () => (isApplication() ? (timer) => untracked.noteTimer(timer) : undefined),
     ended,
     () => hostApplication({ stores: ROUTED_STORES, environment }, ended),
   );
-  restoreFetchAt(ended, foundFetch);
+  WRAPPED_FETCHES.set(Object(globalThis.fetch), foundFetch);
+  if (!HOSTING_CLUSTERS.has(cluster)) {
+    HOSTING_CLUSTERS.add(cluster);
+    cluster.closing.addEventListener("abort", () => restoreFetch(cluster, foundFetch));
+  }
   interceptCalls(findRealWork, ended)(globalThis, "setImmediate", (_, { real }) => {
     const immediate = real();
     tracker.immediateRequested();
@@ -68,16 +77,35 @@ export function hostOnClusterTime(cluster: TestCluster, ended: AbortSignal): voi
   });
 }
 
-/** Puts `found` back, which removes a stub that was set after the routing began. */
-function restoreFetchAt(ended: AbortSignal, found: typeof fetch): void {
-  const installed = globalThis.fetch;
-  ended.addEventListener("abort", () => {
-    // Otherwise `found` is a mock that the test has removed meanwhile.
-    if (globalThis.fetch !== importedFetch && !ENDED_FETCHES.has(globalThis.fetch)) {
+/** Puts back the `fetch` that the cluster's first routing found, which removes a later stub. The last tick still gets that stub. */
+function restoreFetch(cluster: TestCluster, found: typeof fetch): void {
+  const last = WRAPPED_FETCHES.get(globalThis.fetch) ?? globalThis.fetch;
+  const restore = (): void => {
+    // Otherwise the test has removed the mock `found` itself, or the next test has set a stub while the cluster was closing.
+    if (globalThis.fetch === last && last !== importedFetch) {
       replaceProperties(globalThis, { fetch: found });
     }
-    ENDED_FETCHES.add(Object(installed));
-  });
+  };
+  if (hosted === undefined) {
+    restore();
+  } else if (hosted.cluster === cluster) {
+    hosted.ended.addEventListener("abort", restore);
+  }
+}
+
+/**
+ * The real clock, for background work that continues during a close. A teardown may await its short sleep, but a job that schedules
+ * its next run must not keep the test's process alive.
+ */
+function createClosingClock(): ApplicationClock {
+  const { setTimeout, setInterval } = globalThis;
+  const start: ApplicationClock["timers"]["start"] = (kind, callback, delayMs) => {
+    const timer = (kind === "interval" ? setInterval : setTimeout)(callback, delayMs);
+    // It is a number in jsdom, and in earlier versions of Deno.
+    realTime.setTimeout(() => timer.unref?.(), CLOSE_WAIT_MAX.realMs).unref();
+    return timer;
+  };
+  return { timers: { start, clear: () => false }, wallNowMs: realTime.wallNowMs, nowMs: realTime.nowMs };
 }
 
 /**
@@ -104,14 +132,16 @@ function exceptForFetch(clock: ClusterClock, tracker: TestTracker): ApplicationC
 class TestTracker implements RealWorkTracker {
   isOutside = false;
   readonly fetches: Fetches;
-  readonly #cluster: TestCluster;
+  readonly cluster: TestCluster;
+  readonly ended: AbortSignal;
   readonly #clock: ClusterClock;
   readonly #untracked: UntrackedWork;
   #immediates: "none" | "requested" | "awaited" = "none";
 
   constructor(cluster: TestCluster, clock: ClusterClock, untracked: UntrackedWork, ended: AbortSignal) {
     this.fetches = new Fetches(cluster, clock, untracked, ended);
-    this.#cluster = cluster;
+    this.cluster = cluster;
+    this.ended = ended;
     this.#clock = clock;
     this.#untracked = untracked;
   }
@@ -130,9 +160,11 @@ class TestTracker implements RealWorkTracker {
     if (!this.isOutside) {
       this.#untracked.noteTracked(work.name);
     }
-    const { testTime } = this.#cluster;
+    const { testTime } = this.cluster;
     const period = testTime?.causes.period ?? 0;
-    const end = work.mayBeEndless ? suspendForWorker(work, this.#cluster, this.#clock) : this.#suspend(result);
+    const end = work.mayBeEndless
+      ? suspendForWorker(work, this.cluster, this.#clock, () => this.#untracked.noteBusyWorker(work.name))
+      : this.#suspend(result);
     const ended = result.finally(() => {
       testTime?.causes.resume(period);
       end();
@@ -156,14 +188,14 @@ class TestTracker implements RealWorkTracker {
   }
 
   #suspend(result: Promise<unknown>): () => void {
-    void this.#cluster.suspendDuring(result);
+    void this.cluster.suspendDuring(result);
     // A skip that began meanwhile would continue after the work, to a timeout that has been cleared.
     return this.#clock.holdTimers(Number.POSITIVE_INFINITY);
   }
 
   /** During a wait, calls stand still too. Otherwise a test may be using `setImmediate` to let its calls finish. */
   async #holdForImmediates(): Promise<void> {
-    const { testTime } = this.#cluster;
+    const { testTime } = this.cluster;
     const holds = [
       testTime?.hasWaits === true ? testTime.suspendCalls(Number.POSITIVE_INFINITY) : testTime?.holdWaits(),
     ];

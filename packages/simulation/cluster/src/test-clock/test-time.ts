@@ -41,6 +41,8 @@ export class TestTime {
   readonly detector: IdleDetector;
   readonly causes = new Causes();
   readonly background = new BackgroundWork(() => this.hasWaits);
+  /** Called when an `advance` or a `sleepUntil` has reached its end. */
+  readonly waitEndListeners = new Set<() => void>();
   readonly #time: VirtualTime;
   readonly #jumps: IdleJumps;
   readonly #sleepers: Sleepers;
@@ -98,6 +100,9 @@ export class TestTime {
   /** Ends after the timers that are due at `atMs`, and after the real work that they start. */
   async sleepUntil(atMs: number, signal?: AbortSignal): Promise<void> {
     await this.#sleep("wait", atMs, signal);
+    for (const onEnd of signal?.aborted === true ? [] : this.waitEndListeners) {
+      onEnd();
+    }
   }
 
   /** @param skipping ends it early, as does the end of a wait */
@@ -118,7 +123,7 @@ export class TestTime {
     };
     poll();
     this.#checks.add(check);
-    await this.sleepUntil(this.clock.now() + withinMs, done.signal);
+    await this.#sleep("wait", this.clock.now() + withinMs, done.signal);
     this.#checks.delete(check);
     cancelPoll();
     return isDone();
@@ -152,21 +157,22 @@ export class TestTime {
   }
 
   /** Reports a new client's operations to the detector, and converts the ages that they carry. */
-  createInterceptor(acceptsCalls: () => boolean): SimClientOptions["intercept"] {
+  createInterceptor(): SimClientOptions["intercept"] {
     return async (operation, submit) => {
       const { period } = this.causes;
       this.#endSuspensions(period);
       const ends = [this.detector.operationStarted(operation), this.#onCall?.()];
       const submitted = submit(this.#withReportedBound(operation));
-      // Watches and listeners end without an error. The next call of a chain would throw if its handle has been closed.
-      const outcome = await (operation.kind === "watch" || operation.kind === "queue"
-        ? submitted
-        : this.background.trackCall(submitted, ({ kind }) => kind !== "failed" && acceptsCalls()));
-      this.causes.resume(period);
-      for (const end of ends) {
-        end?.();
+      try {
+        // Watches and listeners end without an error.
+        const isPoll = operation.kind === "watch" || operation.kind === "queue";
+        return this.#withTrueAge(await (isPoll ? submitted : this.background.trackCall(submitted)));
+      } finally {
+        this.causes.resume(period);
+        for (const end of ends) {
+          end?.();
+        }
       }
-      return this.#withTrueAge(outcome);
     };
   }
 
@@ -182,17 +188,13 @@ export class TestTime {
   #finishBackgroundWork(): Promise<void> | undefined {
     const isDone = (): boolean => !this.background.canContinue(this.#counts.hold > 0);
     if (isDone()) {
-      this.background.endClosing();
       return undefined;
     }
     const done = new AbortController();
     const giveUp = realTime.setTimeout(() => done.abort(), CLOSE_WAIT_MAX.realMs);
     // From now on only its signal ends a wait.
     this.clock.callAt(this.clock.now() + CLOSE_WAIT_MAX.virtualMs, () => done.abort());
-    return this.until(isDone, CLOSE_WAIT_MAX.virtualMs, done).then(() => {
-      realTime.clearTimeout(giveUp);
-      this.background.endClosing();
-    });
+    return this.until(isDone, CLOSE_WAIT_MAX.virtualMs, done).then(() => realTime.clearTimeout(giveUp));
   }
 
   #endSuspensions(period: number): void {

@@ -2,7 +2,7 @@
 // wait reaches that timer before the work has ended, the code after the work runs too late, or after the test's assertions.
 import { formatDuration } from "@kvorum/base";
 import { captureCallSite } from "@kvorum/sdk";
-import { FETCHES_WAIT_MS_MAX, UNTRACKED_WORK_MS_MAX } from "./limits.ts";
+import { FETCHES_WAIT_MS_MAX, UNTRACKED_WORK_MS_MAX, WORKER_SUSPENSION_MS_MAX } from "./limits.ts";
 import type { RealTimer } from "./real-timers.ts";
 import type { TestCluster } from "./test-time.ts";
 
@@ -61,6 +61,14 @@ export class UntrackedWork {
     const name = `a fetch, since fetches had stopped it for ${formatDuration(FETCHES_WAIT_MS_MAX)} of real time`;
     const remedy = "If a loop polls a server, let it sleep between its requests.";
     this.#warn({ name, remedy, findPlace });
+  }
+
+  noteBusyWorker(name: string): void {
+    this.#warn({
+      name: `${name} that was still busy after ${formatDuration(WORKER_SUSPENSION_MS_MAX)} of real time`,
+      remedy: "Unless the test is about a timeout, await its answer, or advance the clock by more than it computes.",
+      findPlace: this.#placesOfTracked.get(name) ?? capturePlace(),
+    });
   }
 
   #watch(work: Work, inMs = work.allowedMs): void {

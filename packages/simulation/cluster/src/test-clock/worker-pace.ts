@@ -9,8 +9,16 @@ import type { TestCluster } from "./test-time.ts";
 /** A worker's work is tracked again after each of its events. */
 const STARTS = new WeakMap<RealWork, { readonly realAtMs: number; readonly clockAtMs: number }>();
 
-/** @returns a function to call when the worker has an event or is idle */
-export function suspendForWorker(work: RealWork, cluster: TestCluster, clock: ClusterClock): () => void {
+/**
+ * @param onOvertaken a wait ends while the worker is busy. It cannot wait longer, since the test may be about to terminate the worker
+ * @returns a function to call when the worker has an event or is idle
+ */
+export function suspendForWorker(
+  work: RealWork,
+  cluster: TestCluster,
+  clock: ClusterClock,
+  onOvertaken: () => void,
+): () => void {
   const start = STARTS.get(work) ?? { realAtMs: realTime.nowMs(), clockAtMs: cluster.nowMs };
   STARTS.set(work, start);
   let endStep = (): void => {};
@@ -32,12 +40,14 @@ export function suspendForWorker(work: RealWork, cluster: TestCluster, clock: Cl
     if (elapsedMs < WORKER_SUSPENSION_MS_MAX) {
       suspend(WORKER_SUSPENSION_MS_MAX - elapsedMs, clock.holdTimers(Number.POSITIVE_INFINITY));
     } else if (elapsedMs < WORKER_WAIT_MS_MAX) {
+      cluster.testTime?.waitEndListeners.add(onOvertaken);
       endStep =
         cluster.testTime?.clock.callAt(start.clockAtMs + elapsedMs, () => suspend(WORKER_PACE_STEP_MS)) ?? endStep;
     }
   };
   continueAtRealPace();
   return () => {
+    cluster.testTime?.waitEndListeners.delete(onOvertaken);
     endStep();
     // It would continue to a timeout that the worker's answer clears.
     clock.endSkip();
