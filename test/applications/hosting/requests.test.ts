@@ -264,33 +264,38 @@ test.for([
       Deno.serve({ hostname: "127.0.0.1" }, (request) => new Promise((respond) => queue.write({ request, respond })));
       (async () => { for await (const { request, respond } of readable) handle(request).then(respond); })();`,
   ],
-] as const)("with %s, only a write that is sent after a failure keeps it", async ([, manifest, server]) => {
-  const journeys = {
-    parallel: 'Promise.all([send("/flaky/a"), send("/flaky/b", "x".repeat(1e6)), send("/flaky/c", null), send("/d")])',
-    background: 'send("/e").then(() => send("/flaky/f", null))',
-    "later-request": 'send("/flaky/g", null, () => send("/h"))',
-    "later-get-that-commits": 'send("/flaky/i", null, () => send("/j", null))',
-    "later-commit": 'send("/flaky/k", null, () => kv.set(["k"], 1))',
-  };
-  const workloads = Object.entries(journeys).map(
-    ([name, journey]) => `work("${name}", (kv, { app, number }) => {
+] as const)(
+  "with %s, a failure is kept by a later write, or a parallel one that has not failed",
+  async ([, manifest, server]) => {
+    const journeys = {
+      parallel: 'Promise.all([send("/flaky/a"), send("/flaky/b", "x".repeat(1e6)), send("/flaky/c", null)])',
+      "parallel-write": 'Promise.all([send("/flaky/l", null), send("/d")])',
+      background: 'send("/e").then(() => send("/flaky/f", null))',
+      "later-request": 'send("/flaky/g", null, () => send("/h"))',
+      "later-get-that-commits": 'send("/flaky/i", null, () => send("/j", null))',
+      "later-commit": 'send("/flaky/k", null, () => kv.set(["k"], 1))',
+    };
+    const workloads = Object.entries(journeys).map(
+      ([name, journey]) => `work("${name}", (kv, { app, number }) => {
       const send = async (path, body = "item", pause = () => new Promise((resolve) => setTimeout(resolve, 100))) => {
         const attempt = () => app.fetch(path + number, { method: body === null ? "GET" : "PUT", body });
         if (!(await attempt()).ok) { await pause(); assert((await attempt()).ok); }
       };
       return ${journey};
     })`,
-  );
-  const { report, stderr } = await run({
-    ...manifest,
-    "app.ts": `${FLAKY} ${server}`,
-    "load.ts": script(`workloads: [${workloads}]`),
-  });
-  expect(Object.fromEntries(report.functions?.map(({ name, failed }) => [name, failed]) ?? []), stderr).toEqual({
-    parallel: 0,
-    background: 0,
-    "later-request": 4,
-    "later-get-that-commits": 4,
-    "later-commit": 4,
-  });
-});
+    );
+    const { report, stderr } = await run({
+      ...manifest,
+      "app.ts": `${FLAKY} ${server}`,
+      "load.ts": script(`workloads: [${workloads}]`),
+    });
+    expect(Object.fromEntries(report.functions?.map(({ name, failed }) => [name, failed]) ?? []), stderr).toEqual({
+      parallel: 0,
+      "parallel-write": 4,
+      background: 0,
+      "later-request": 4,
+      "later-get-that-commits": 4,
+      "later-commit": 4,
+    });
+  },
+);

@@ -1,7 +1,7 @@
 // The HTTP requests of one task. A request ends with its body. It fails the task if it gets a status of 500 or more, or its
-// connection or body breaks, unless a retry succeeds. A retry is the same user's same request, with no later write in between:
-// after a write, a success says nothing about the state in which the request failed. A write is later if the task sent it after the
-// failure. That excludes the retries of parallel requests, and what the handler of an earlier request commits in the background.
+// connection or body breaks, unless a retry succeeds. A retry is the same user's same request, with no other write in between:
+// after a write, a success says nothing about the state in which the request failed. Two kinds of write do not count: those of a
+// parallel request that has failed too, and what the handler of an earlier request commits after its response.
 
 import type { DescribedException } from "./describe-exception.ts";
 import { describeException } from "./describe-exception.ts";
@@ -49,6 +49,15 @@ interface Span {
 interface Attempts extends Span {
   /** Those that have neither failed nor ended. */
   running: number;
+  hasFailed: boolean;
+  /** The parallel requests that have written since its first attempt. */
+  readonly parallelWrites: Set<Attempts>;
+}
+
+/** A failure whose retry has succeeded after parallel writes. Those may still be in flight, and fail later. */
+interface RetriedFailure {
+  readonly failure: DescribedException;
+  readonly parallelWrites: readonly Attempts[];
 }
 
 /** RFC 9110 §9.2.1. A request with any other method is a write. */
@@ -66,6 +75,7 @@ export class TaskRequests {
   readonly #retryable = new Map<string, Attempts>();
   readonly #onLateFailure: (exception: DescribedException) => void;
   readonly #failures = new Map<unknown, DescribedException>();
+  readonly #retriedFailures: RetriedFailure[] = [];
   /** The bodies in flight. Each function resolves when its body has ended. */
   readonly #bodies = new Set<() => Promise<void>>();
   #isFinished = false;
@@ -82,7 +92,8 @@ export class TaskRequests {
 
   /** Those that no retry has made up for. */
   get failures(): readonly DescribedException[] {
-    return [...this.#failures.values()];
+    const kept = this.#retriedFailures.filter(({ parallelWrites }) => parallelWrites.some((it) => !it.hasFailed));
+    return [...kept.map(({ failure }) => failure), ...this.#failures.values()];
   }
 
   /** For a failure that another task cannot report. */
@@ -104,13 +115,21 @@ export class TaskRequests {
   begin(request: RequestSummary, sentAt: number = this.nextEvent()): SentRequest {
     const { method, path, identity } = request;
     const name = `${method} ${path}`;
-    const attempts = this.#retryable.get(identity) ?? { sentAt, endedAt: Infinity, running: 0 };
+    const attempts: Attempts = this.#retryable.get(identity) ?? {
+      sentAt,
+      endedAt: Infinity,
+      running: 0,
+      hasFailed: false,
+      parallelWrites: new Set(),
+    };
+    const parallelWrites = [...attempts.parallelWrites];
     const earlier = this.#failures.get(attempts);
     const retried: Span | undefined = earlier && { ...attempts };
     const noteWrite = (): void =>
       this.#endRetries((other) => other.endedAt < sentAt && !(retried !== undefined && overlap(retried, other)));
     if (!SAFE_METHODS.includes(method)) {
       noteWrite();
+      this.#noteParallelWrite(attempts, () => true);
     }
     this.#retryable.set(identity, attempts);
     this.inFlight.add(request);
@@ -123,6 +142,7 @@ export class TaskRequests {
       attempts.endedAt = isRunning && attempts.running === 0 ? this.nextEvent() : attempts.endedAt;
       isRunning = false;
       if (failure !== null) {
+        attempts.hasFailed = true;
         this.#fail(attempts, failure);
       }
       if (attempts.running === 0 && !this.#failures.has(attempts) && this.#retryable.get(identity) === attempts) {
@@ -136,7 +156,10 @@ export class TaskRequests {
     const recordRedirects = (finalStatus: number | null): void =>
       void (followed && this.redirects.push({ ...followed, finalStatus }));
     return {
-      noteCommit: noteWrite,
+      noteCommit: () => {
+        noteWrite();
+        this.#noteParallelWrite(attempts, ({ running }) => isRunning && running === 0);
+      },
       redirect: (status, target) => {
         followed = { statuses: [...(followed?.statuses ?? []), status], target };
       },
@@ -154,6 +177,9 @@ export class TaskRequests {
         return this.#readAhead(response, (broken) => {
           if (broken === null && status < CLIENT_ERROR_STATUS_MIN && this.#failures.get(attempts) === earlier) {
             this.#failures.delete(attempts);
+            if (earlier !== undefined && parallelWrites.length > 0) {
+              this.#retriedFailures.push({ failure: earlier, parallelWrites });
+            }
           }
           end(broken && { ...broken, text: `the body of ${name} broke: ${broken.text}` });
           onEnd();
@@ -169,7 +195,7 @@ export class TaskRequests {
    */
   async finish(result: unknown): Promise<DescribedException | null> {
     const status = findStatus(result);
-    if (status !== null && status >= SERVER_ERROR_STATUS_MIN && this.#failures.size === 0) {
+    if (status !== null && status >= SERVER_ERROR_STATUS_MIN && this.failures.length === 0) {
       this.#fail(result, statusFailure("it", status));
     }
     if (status !== null && this.statuses.length === 0) {
@@ -191,6 +217,14 @@ export class TaskRequests {
     for (const [identity, attempts] of this.#retryable) {
       if (isSeparated(attempts)) {
         this.#retryable.delete(identity);
+      }
+    }
+  }
+
+  #noteParallelWrite(writer: Attempts, isAffected: (attempts: Attempts) => boolean): void {
+    for (const attempts of this.#retryable.values()) {
+      if (attempts !== writer && isAffected(attempts)) {
+        attempts.parallelWrites.add(writer);
       }
     }
   }
