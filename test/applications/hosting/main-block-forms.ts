@@ -28,12 +28,19 @@ const MODULES = {
     serve: 'app.listen(8000, "127.0.0.1");',
   },
   "top-level server": { code: `${APP} ${SERVE}`, serve: "" },
+  "late server": { code: `${APP} kv.get(["config"]).then(() => { ${SERVE} });`, serve: "" },
+  "one-time setup": {
+    code: `${APP} if ((await kv.get(["admin"])).value) throw new Error("admin exists"); await kv.set(["admin"], true);`,
+    serve: SERVE,
+  },
+  "exported client": { code: `${APP} export const store = { fetch: add };`, serve: SERVE },
 };
 
 const BLOCKS = {
   server: (serve: string) => serve,
   "listener and server": (serve: string) => `kv.listenQueue(() => {}); ${serve}`,
   seed: () => 'await kv.set(["seed"], true);',
+  "server and exit": (serve: string) => `${serve} Deno.exit(1);`,
   exit: () => "Deno.exit(1);",
   none: () => undefined,
 };
@@ -63,12 +70,15 @@ const CALLS = {
   "helper module": "(_, { app }) => client.send(app)",
   "computed name": `(_, { app }) => app["FETCH".toLowerCase()](${REQUEST})`,
   "app.handle": `(_, { app }) => app.handle(${REQUEST})`,
+  "store.fetch": "(_, { app: { store } }) => store.fetch()",
   "app.add": "(_, { app }) => app.add()",
 };
 
 type Form = readonly [keyof typeof LOADERS, keyof typeof CALLS, keyof typeof MODULES];
 
-/** Each is run with every block. */
+const USUAL_BLOCKS = ["server", "listener and server", "seed", "exit", "none"] as const;
+
+/** Each is run with every usual block. */
 const USUAL_FORMS: readonly Form[] = [
   ["module", "app.fetch", "private object"],
   ["module", "app.fetch", "default export"],
@@ -92,6 +102,9 @@ const OTHER_FORMS: readonly Form[] = [
   ["module", "app.handle", "private object"],
   ["module in app", "app.fetch", "named export"],
   ["module in app", "app.fetch", "default export"],
+  ["module in app", "app.fetch", "late server"],
+  ["module in app", "app.fetch", "one-time setup"],
+  ["module in app", "store.fetch", "exported client"],
   ["module in main", "app.fetch", "private object"],
   ["wrapped module", "app.fetch", "private object"],
   ["two modules", "app.fetch", "private object"],
@@ -103,8 +116,10 @@ const OTHER_FORMS: readonly Form[] = [
 ];
 
 export const CELLS: readonly Cell[] = [
-  ...USUAL_FORMS.flatMap((form) => Object.keys(BLOCKS).map((block) => cellOf(form, block as keyof typeof BLOCKS))),
+  ...USUAL_FORMS.flatMap((form) => USUAL_BLOCKS.map((block) => cellOf(form, block))),
   ...OTHER_FORMS.flatMap((form) => [cellOf(form, "listener and server"), cellOf(form, "exit")]),
+  cellOf(["destructured app", "app.fetch", "named export"], "server and exit"),
+  cellOf(["module in app", "app.fetch", "default export"], "server and exit"),
 ];
 
 /** The module prints what it does, so the outcome does not depend on what kvorum reports. */

@@ -12,6 +12,16 @@ const [header = [], ...rows] = readFileSync(new URL("main-block-releases.txt", i
 const outcomesOf = (name: string) => rows.find(([first]) => first === name)?.slice(1) ?? [];
 const release = process.env.KVORUM_RELEASE;
 
+/**
+ * 0.10.0 passed these by skipping the block. Their sources look like those of "module in app | app.fetch | private object | server",
+ * which 0.9.0 passed by running it.
+ */
+const NOT_SKIPPED = {
+  "module in app | app.fetch | late server | listener and server": "ran",
+  "module in app | app.fetch | late server | exit": "failed",
+  "module in app | store.fetch | exported client | listener and server": "ran",
+};
+
 if (release !== undefined) {
   test.for(CELLS)(`${release} did what is recorded: $name`, async (cell) => {
     expect((await runCell(cell)).outcome).toBe(outcomesOf(cell.name)[header.indexOf(release) - 1]);
@@ -22,14 +32,16 @@ if (release !== undefined) {
     expect(outcomes).toHaveLength(header.length - 1);
     const { outcome, blocks, starts, text } = await runCell(cell);
     // 0.8.0 ran no block at all. A gate that has failed in its block ever since must not begin to pass.
-    expect(outcome, text).toBe(outcomes.slice(1).findLast((it) => it !== "failed") ?? "failed");
+    const released = outcomes.slice(1).findLast((it) => it !== "failed") ?? "failed";
+    expect(outcome, text).toBe(Reflect.get(NOT_SKIPPED, cell.name) ?? released);
+    if (outcome === "failed" && released !== "failed") {
+      expect(text).toContain("set importMetaMain to false");
+    }
     const hasBlock = !cell.name.endsWith("| none");
     if (hasBlock && (blocks === 0 || cell.name.endsWith("| exit"))) {
       expect(text).toMatch(/import\.meta\.main block of app\.ts .*importMetaMain/);
     }
-    if (outcomes.at(-1) !== "failed") {
-      expect(starts).toBe(1);
-    }
+    expect(starts).toBe(1);
   });
 
   test.for(CELLS.filter(({ name }) => name.endsWith("| listener and server")))(

@@ -1,4 +1,4 @@
-// The setting `importMetaMain`, and the second start of a copy. main-block-matrix.test.ts has the forms of scripts.
+// The setting `importMetaMain`, and the arguments that a block sees. main-block-matrix.test.ts has the forms of scripts.
 import { expect, test } from "vitest";
 import { DENO, run, script } from "./run-script.ts";
 
@@ -8,27 +8,51 @@ const CALL = 'workloads: [work("get", (_, { app }) => app.fetch(new Request("htt
 test.for([
   ["Node", {}],
   ["Deno", DENO],
-] as const)("on %s, a copy that starts a second time leaves no timer, listener or job behind", async ([, manifest]) => {
+] as const)("on %s, a module in a variable named app starts once, with its block", async ([, manifest]) => {
   const { report, problems, exitCode, stderr } = await run({
     ...manifest,
     "app.ts": `import { createServer } from "node:http";
       const kv = await Deno.openKv();
-      const note = (what) => console.error(what + " as main: " + import.meta.main);
-      setInterval(() => note("timer"), 500);
-      kv.listenQueue(() => note("message"));
-      Deno.cron("job", "* * * * *", () => note("job"));
-      (async () => { for await (const [{ value }] of kv.watch([["a"]])) value && note("change"); })();
-      new BroadcastChannel("news").onmessage = () => note("broadcast");
-      const app = { fetch: () => kv.atomic().set(["a"], 1).enqueue(1).commit().then(() => new BroadcastChannel("news").postMessage(1)) };
+      console.error("started as main: " + import.meta.main);
+      const app = { fetch: () => kv.set(["a"], 1) };
       if (import.meta.main) createServer((_, response) => app.fetch().then(() => response.end())).listen(1, "127.0.0.1");`,
-    "load.ts": script(`application: async () => { const app = await import("./app.ts"); return app; },
-      startDate: "2028-01-01T00:00:45Z", duration: "20s", ${CALL}`),
+    "load.ts": script(`application: async () => { const app = await import("./app.ts"); return app; }, ${CALL}`),
   });
-  expect([problems, exitCode], stderr).toEqual([[], 0]);
-  expect([...new Set(stderr.match(/\w+ as main: \w+/g))].sort()).toEqual(
-    ["broadcast", "change", "job", "message", "timer"].map((what) => `${what} as main: true`),
-  );
-  expect(report.warnings).toEqual([expect.stringMatching(/started a second time; set importMetaMain to true/)]);
+  expect([problems, exitCode, report.warnings ?? []], stderr).toEqual([[], 0, []]);
+  expect(stderr.match(/started as main: \w+/g)).toEqual(["started as main: true"]);
+});
+
+test.for([
+  ["Node", {}, "process.argv.slice(2)", "{}"],
+  ["Deno", DENO, "Deno.args", "{ args: Deno.args }"],
+] as const)(
+  "on %s, the application sees no arguments, and the script sees kvorum's",
+  async ([, manifest, own, config]) => {
+    const imports = 'import process, { argv } from "node:process"; import { parseArgs } from "node:util";';
+    const read = `[${own}, process.argv.slice(2), argv.slice(2)]`;
+    const { problems, exitCode, stderr } = await run({
+      ...manifest,
+      "app.ts": `${imports} export const read = () => ${read};
+      export let atStart;
+      if (import.meta.main) atStart = [read(), { ...parseArgs(${config}).values }, argv.length];`,
+      "load.ts": `${imports} ${script(
+        `importMetaMain: true, workloads: [work("read", async (kv, { app }) => {
+        assert.deepStrictEqual([app.atStart, app.read()], [[[[], [], []], {}, 2], [[], [], []]]);
+        assert(${read}.every((values) => values.includes("load.ts")));
+        await kv.set(["a"], 1);
+      })]`,
+      )}`,
+    });
+    expect([problems, exitCode], stderr).toEqual([[], 0]);
+  },
+);
+
+test("the application sees the arguments that the script sets", async () => {
+  const { exitCode, stderr } = await run({
+    "app.ts": 'console.error("found " + process.argv.slice(2));',
+    "load.ts": `process.argv.splice(2, Infinity, "--seed"); ${script("", "async () => {}")}`,
+  });
+  expect([exitCode, stderr]).toEqual([0, expect.stringContaining("found --seed\n")]);
 });
 
 test("a skipped queue listener is in the report, and --set runs it", async () => {

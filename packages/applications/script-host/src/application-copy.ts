@@ -45,9 +45,7 @@ export class ApplicationCopy implements Copy, Servers {
   exports: unknown = this.#withFetch(undefined);
   readonly #parts: CopyParts;
   readonly #task: Task;
-  readonly #discarded = new AbortController();
   #isStarting = true;
-  #hasOwnFetch = false;
   /** What the start may be waiting for, and would wait for forever. */
   readonly #endless: (() => void)[] = [];
   #lastEndless: string | undefined;
@@ -69,35 +67,11 @@ export class ApplicationCopy implements Copy, Servers {
         parts.task.calls.ended(call);
       },
     };
-    const { signal } = this.#discarded;
-    const fail = (thrown: unknown): void => (signal.aborted ? undefined : parts.task.fail(thrown));
-    this.#task = {
-      ...parts.task,
-      ended: AbortSignal.any([parts.task.ended, signal]),
-      fail,
-      calls,
-      isApplication: true,
-    };
+    this.#task = { ...parts.task, calls, isApplication: true };
   }
 
   get getsRequests(): boolean {
     return this.#parts.host.modules.mainBlocks.needsServer;
-  }
-
-  /** Whether `application` resolved to an object with a `fetch` of its own. */
-  get hasOwnFetch(): boolean {
-    return this.#hasOwnFetch;
-  }
-
-  get hasServer(): boolean {
-    return this.servers.isListening || this.servers.defaultExport !== undefined;
-  }
-
-  /** Stops its timers, listeners, watches and cron jobs, so that another copy can take its place before the load. */
-  discard(): void {
-    this.#discarded.abort();
-    this.#parts.host.cronJobs.removeRegion(this.region);
-    this.#parts.channels.removeRegion(this.region);
   }
 
   openChannel(name: string): EventTarget {
@@ -111,7 +85,7 @@ export class ApplicationCopy implements Copy, Servers {
   /** A server may start after its module has ended. */
   async connect(url: URL): Promise<MemoryServer> {
     const { clock, host } = this.#parts;
-    if (!this.hasServer) {
+    if (!this.servers.isListening && this.servers.defaultExport === undefined) {
       const waiting = AbortSignal.any([this.servers.listened, this.#task.ended]);
       await host.serve(() => clock.sleepUntil(clock.nowMs() + SERVER_START_MS_MAX, waiting));
     }
@@ -146,13 +120,12 @@ export class ApplicationCopy implements Copy, Servers {
       await host.waits?.resume();
       await host.modules.importCopy(load, async (query) => {
         this.query = query;
-        const ended = AbortSignal.any([route.ended, this.#discarded.signal]);
-        const own = { ...route, ended, listenerReleased: () => this.released("listenQueue") };
+        const own = { ...route, listenerReleased: () => this.released("listenQueue") };
         const loading = HANDLE_ROUTER.run(own, () => host.run(this.#task, async () => await load(), this));
         // A module that awaits its server may still end, or throw, during the load.
         const loaded = loading.then(
           (exports) => this.#takeExports(exports),
-          (thrown: unknown) => (this.#isStarting ? Promise.reject(thrown) : this.#task.fail(thrown)),
+          (thrown: unknown) => (this.#isStarting ? Promise.reject(thrown) : task.fail(thrown)),
         );
         const hasEnded = await Promise.race([loaded.then(() => true), this.#watchStart(started.signal)]);
         if (!hasEnded && !task.ended.aborted) {
@@ -200,7 +173,9 @@ export class ApplicationCopy implements Copy, Servers {
         isDeno: IS_DENO,
       });
     }
-    this.#hasOwnFetch = typeof Object(exports).fetch === "function";
+    if (typeof Object(exports).fetch === "function") {
+      this.#parts.host.modules.mainBlocks.noteOwnFetch();
+    }
     this.exports = this.#withFetch(exports);
   }
 

@@ -66,14 +66,6 @@ export class BroadcastChannels {
     this.#open.get(channel.name)?.delete(channel);
   }
 
-  removeRegion(region: string): void {
-    for (const channel of [...this.#open.values()].flatMap((channels) => [...channels.keys()])) {
-      if (channel.region === region) {
-        this.remove(channel);
-      }
-    }
-  }
-
   send(sender: Channel, message: unknown): void {
     const channels = this.#open.get(sender.name);
     if (!channels?.has(sender)) {

@@ -55,18 +55,6 @@ export class CronJobs {
     }
   }
 
-  /** Call it before `start`. */
-  removeRegion(region: string): void {
-    for (const [key, entry] of this.#jobs) {
-      const [first, ...others] = entry.registrations.filter((registration) => registration.region !== region);
-      if (first === undefined) {
-        this.#jobs.delete(key);
-      } else {
-        this.#jobs.set(key, { ...entry, registrations: [first, ...others] });
-      }
-    }
-  }
-
   start(run: CronRun): void {
     this.#run = run;
     for (const entry of this.#jobs.values()) {

@@ -3,6 +3,7 @@ import { callsAppFetch, providesFetch } from "./fetch-usage.ts";
 
 const HONO = "const app = new Hono(); export default app; if (import.meta.main) Deno.serve(app.fetch);";
 const NAMED = "export const api = new Hono(), db = {}; if (import.meta.main) Deno.serve(api.fetch);";
+const PRIVATE = "const app = new Hono(); if (import.meta.main) Deno.serve(app.fetch);";
 const EXPRESS = "const app = express(); export default app; if (import.meta.main) app.listen(80); // app.fetch";
 const OBJECT = "export default { fetch: handle }; if (import.meta.main) Deno.serve(handle);";
 const FUNCTION = "export async function fetch() {} if (import.meta.main) Deno.serve(fetch);";
@@ -29,6 +30,12 @@ test.for([
   ['async () => { const options = { fetch: mock }\n return import("./a.ts") }', HONO, false],
   ['async () => { const a = await import("./a.ts"); await a.configure({ fetch: mock }); return a; }', HONO, false],
   ['async () => { Object.assign(globalThis, { fetch }); await import("./a.ts"); }', HONO, false],
+  ['async () => { const app = await import("./a.ts"); return app; }', PRIVATE, false],
+  ['async () => {\n const app = await import("./a.ts")\n await app.open()\n return app\n}', PRIVATE, false],
+  ['async () => { const app = await import("./a.ts"); return app; }', HONO, true],
+  ['async () => { const { api } = await import("./a.ts"); return api; }', NAMED, true],
+  ['async () => { const api = (await import("./a.ts")).api; return api; }', NAMED, true],
+  ['async () => { const api = await import("./a.ts").then((it) => it.api); return api; }', NAMED, true],
   ['() => import("./a.ts")', HONO, false],
   ['() => import("./a.ts")', OBJECT, false],
   ['async () => (await import("./a.ts")).default', EXPRESS, false],

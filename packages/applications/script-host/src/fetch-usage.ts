@@ -3,6 +3,7 @@
 
 /** Matches `app.fetch(…)`, `app["fetch"]` and `{ fetch }`, but not the global function, or that of an export, as in `app.default.fetch`. */
 const APP_FETCH = /(?<!globalThis|\bapp\.[\w$]+)\.fetch\b|\bfetch["']?\s*[,}\]]/;
+const SERVER_START = /(?<![a-z])serve|Serve|\blisten\b/;
 const COMMENT = /^\s*\/\*[\s\S]*?\*\/|(?:^|\s)\/\/.*/gm;
 /** As in `{ fetch: handle }`, `{ fetch }` and `{ fetch(request) {…} }`. */
 const FETCH_PROPERTY = /[{,]\s*(?:["']?fetch["']?\s*[:,}]|(?:async\s+)?fetch\s*\([^()]*\)\s*\{)/;
@@ -18,6 +19,10 @@ const RETURNED_NAME = /[.>]\s*([\w$]+)[\s,)]*$|(?:\.|\breturn\s+)([\w$]+)[\s,;)]
 
 export function withoutComments(source: string): string {
   return source.replace(COMMENT, "");
+}
+
+export function mentionsServer(source: string): boolean {
+  return SERVER_START.test(source);
 }
 
 export function callsAppFetch(script: string): boolean {
@@ -52,14 +57,32 @@ export function providesFetch(
   }
   const returned = RETURNED_NAME.exec(loader)?.slice(1).join("");
   const renamed = [...loader.matchAll(/([\w$]+)\s*:\s*([\w$]+)/g)].find(([, , local]) => local === returned)?.[1];
-  return returned !== undefined && hasFetch(renamed ?? returned, code);
+  if (returned === undefined || !hasFetch(renamed ?? returned, code)) {
+    return false;
+  }
+  // A variable that holds the module only shares its name with that handler. A module that needs no block to answer still skips it, as in 0.10.0.
+  return (
+    !holdsModule(returned, loader) || !mentionsServer(code) || hasFetch("default", code) || FETCH_EXPORT.test(code)
+  );
+}
+
+/** As in `const app = await import("./app.ts"); return app;`. */
+function holdsModule(name: string, loader: string): boolean {
+  const statements = findAssigned(name, loader)?.split(/[;\n]/) ?? [];
+  // The call that tsx appends to an import has semicolons.
+  return statements.some((_, last) => RETURNS_MODULE.test(statements.slice(0, last + 1).join(";")));
+}
+
+/** The source that follows the first assignment to `name`. */
+function findAssigned(name: string, code: string): string | undefined {
+  return code.split(new RegExp(`\\b${name}\\s*(?::[^=]+)?=\\s*`))[1];
 }
 
 /** An application of Hono shows its `fetch` where the module serves it. One of Express has none, and so needs its server. */
 function hasFetch(name: string, code: string): boolean {
   const afterDefault = code.split(/\bexport\s+default\s+/)[1] ?? "";
   const local = name === "default" ? /^[\w$]+/.exec(afterDefault)?.[0] : name;
-  const literal = local === undefined ? afterDefault : code.split(new RegExp(`\\b${local}\\s*(?::[^=]+)?=\\s*`))[1];
+  const literal = local === undefined ? afterDefault : findAssigned(local, code);
   return (
     (local !== undefined && code.includes(`${local}.fetch`)) ||
     (literal?.startsWith("{") === true && FETCH_PROPERTY.test(literal))

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { formatList, KvorumError } from "@kvorum/base";
-import { callsAppFetch, providesFetch, withoutComments } from "./fetch-usage.ts";
+import { callsAppFetch, mentionsServer, providesFetch, withoutComments } from "./fetch-usage.ts";
 import { canAddLoadHook } from "./load-hooks.ts";
 import { IS_DENO } from "./module-hooks.ts";
 
@@ -14,7 +14,6 @@ interface NamedModule {
   readonly file: string;
 }
 
-const SERVER_START = /(?<![a-z])serve|Serve|\blisten\b/;
 /** Not an assignment. */
 const MAIN_FLAG = /\bimport\.meta\.main\b(?!\s*[?|]*=[^=])/g;
 const NO_BLOCK_WARNING =
@@ -27,8 +26,8 @@ export class MainBlocks {
   /** By the path of its module: whether a block runs. */
   readonly #runsByFile = new Map<string, boolean>();
   #setting: boolean | undefined;
-  /** Whether `application` resolves to an object with a `fetch` of its own. `disproved`: the sources suggested so, and it did not. */
-  #ownFetch: "unknown" | "expected" | "found" | "disproved" = "unknown";
+  /** Whether `application` resolves to an object with a `fetch` of its own. `expected`: the sources suggest so. */
+  #ownFetch: "unknown" | "expected" | "found" = "unknown";
 
   /** @param scriptFiles the script and its own imports */
   constructor(scriptFiles: () => readonly string[]) {
@@ -51,9 +50,6 @@ export class MainBlocks {
       ran &&
         this.#ownFetch === "found" &&
         `The ${ran} ran, although the script calls an exported handler; set importMetaMain to false to skip it, or to true to confirm that it is needed.`,
-      ran &&
-        this.#ownFetch === "disproved" &&
-        `The first copy of the application had no server without the ${ran}, so it started a second time; set importMetaMain to true to start it once.`,
     ].filter((warning) => typeof warning === "string");
   }
 
@@ -85,7 +81,7 @@ export class MainBlocks {
       this.#ownFetch = "expected";
     }
     // Of several modules, only one that starts a server is a main module. Another may have a command there, such as one that seeds data.
-    const mayBeMain = application.match(/\bimport\s*\(/g)?.length === 1 || SERVER_START.test(source);
+    const mayBeMain = application.match(/\bimport\s*\(/g)?.length === 1 || mentionsServer(source);
     const runs = source.search(MAIN_FLAG) >= 0 && (this.#setting ?? (mayBeMain && this.needsServer));
     if (runs) {
       this.#mainUrls.add(url);
@@ -95,20 +91,9 @@ export class MainBlocks {
     }
   }
 
-  /**
-   * Takes what the first copy has shown.
-   * @returns whether it must start again, since its block was skipped in favour of a handler that does not exist
-   */
-  observe(copy: { readonly hasOwnFetch: boolean; readonly hasServer: boolean }): boolean {
-    if (copy.hasOwnFetch) {
-      this.#ownFetch = this.#ownFetch === "unknown" ? "found" : this.#ownFetch;
-      return false;
-    }
-    const isSkipped = this.#setting === undefined && this.#ownFetch === "expected" && this.skippedNote !== undefined;
-    if (isSkipped && !copy.hasServer && this.#callsAppFetch()) {
-      this.#ownFetch = "disproved";
-    }
-    return this.#ownFetch === "disproved";
+  /** The `application` has resolved to an object with a `fetch` of its own. */
+  noteOwnFetch(): void {
+    this.#ownFetch = this.#ownFetch === "unknown" ? "found" : this.#ownFetch;
   }
 
   /** No runtime lets a hook set `import.meta`. The padding keeps the columns. */

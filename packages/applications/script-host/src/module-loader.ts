@@ -231,13 +231,18 @@ const resolveForScript: ResolveHookSync = (specifier, context, next) => {
 };
 
 function replacementOf(specifier: string, url: string, query: string): string {
-  if (IS_DENO && PATCHED_BUILTIN.test(url)) {
-    return requiredUrl(url);
+  const patched = IS_DENO && PATCHED_BUILTIN.test(url) ? requiredUrl(url) : url;
+  // A named export has one value for all importers, and the script's `argv` has kvorum's arguments.
+  if (url === "node:process" && query.startsWith("copy")) {
+    const from = `from ${JSON.stringify(patched)}`;
+    return dataUrlOf(
+      `import process ${from}; export * ${from}; export default process; export const { argv } = process;`,
+    );
   }
   // The package itself calls Deno.openKv only without its option `implementation`.
   return DENO_KV_PACKAGE.test(specifier) && query.startsWith("copy")
     ? dataUrlOf(`export * from ${JSON.stringify(url)}; export const openKv = (path) => Deno.openKv(path || undefined);`)
-    : url;
+    : patched;
 }
 
 /** TypeScript is an ES module regardless of package.json, even in node_modules, which holds an installed kvorum's scenarios. */

@@ -1,11 +1,13 @@
 // A script and the copies of its application expect a process of their own. These patches keep them from taking the ports, signals,
-// uncaught exceptions and exit code of kvorum's.
+// arguments, uncaught exceptions and exit code of kvorum's.
 import { Server } from "node:net";
 import process from "node:process";
+import { isDeepStrictEqual } from "node:util";
 import { interceptCalls, replaceProperties } from "@kvorum/host";
 import { type Copy, outsideScript, scriptContext } from "./context.ts";
 import { NO_WEBSOCKETS } from "./copy-servers.ts";
 import { listenInMemory, MemoryConnection, refuseUpgrade, serveInMemory } from "./deno-servers.ts";
+import { capturePlace } from "./describe-exception.ts";
 import { startInMemory } from "./node-servers.ts";
 
 /** A handler of these would hide an exception from the report. */
@@ -22,6 +24,8 @@ export function patchProcess(report: (thrown: unknown) => boolean): void {
   patchServers(deno);
   refuseWebSockets(deno);
   catchUncaught(deno, report);
+  hideArguments(process, "argv", 2);
+  hideArguments(deno, "args", 0);
   for (const [target, name] of [
     [process, "exit"],
     [process, "reallyExit"],
@@ -53,6 +57,28 @@ export function patchProcess(report: (thrown: unknown) => boolean): void {
       scriptContext.getStore()?.copy?.openChannel(String(values[0])) ?? Reflect.construct(Native, values, subclass),
   });
   replaceProperties(globalThis, { BroadcastChannel: Channel });
+}
+
+/**
+ * An application would parse kvorum's command line as its own. The script's functions run with a copy too, and keep it.
+ * Arguments that the script has set or changed are meant for the application.
+ * @param keptCount the leading entries that are no arguments
+ */
+function hideArguments(target: object | undefined, name: string, keptCount: number): void {
+  if (target === undefined) {
+    return;
+  }
+  let values: readonly string[] = Reflect.get(target, name);
+  const [original, hidden] = [[...values], values.slice(0, keptCount)];
+  const get = (): readonly string[] => {
+    const { copy, environment } = scriptContext.getStore() ?? {};
+    const isApplication = copy !== undefined && !environment?.modules.isScriptLine(capturePlace()());
+    return isApplication && isDeepStrictEqual(values, original) ? hidden : values;
+  };
+  const set = (changed: readonly string[]): void => {
+    values = changed;
+  };
+  Object.defineProperty(target, name, { get, set, enumerable: true, configurable: true });
 }
 
 function catchUncaught(deno: object | undefined, report: (thrown: unknown) => boolean): void {

@@ -21,23 +21,16 @@ interface CopiesOptions {
 export async function startCopies(copies: Map<string, ApplicationCopy>, options: CopiesOptions): Promise<void> {
   const { application, importMetaMain, cluster, hasRealDatabases, host, task, functionRegions, openRoute } = options;
   const { clock, topology } = cluster;
-  const { mainBlocks } = host.modules;
   const channels = new BroadcastChannels(cluster, host, task.ended);
-  const start = async (region: Region): Promise<ApplicationCopy> => {
-    const route = await openRoute(region);
-    const copy = new ApplicationCopy({ region, clock, host, route, channels, task, hasRealDatabases });
-    copies.set(region, copy);
-    await copy.start(application);
-    return copy;
-  };
   prepareProcess();
-  mainBlocks.configure(importMetaMain);
+  host.modules.mainBlocks.configure(importMetaMain);
   const topologyRegions = topology.regions.map(({ region }) => region);
   for (const region of new Set([topology.primaryRegion, ...topologyRegions, ...functionRegions])) {
-    const copy = task.ended.aborted ? undefined : await start(region);
-    if (copy?.region === topology.primaryRegion && !task.ended.aborted && mainBlocks.observe(copy)) {
-      copy.discard();
-      await start(region);
+    if (!task.ended.aborted) {
+      const route = await openRoute(region);
+      const copy = new ApplicationCopy({ region, clock, host, route, channels, task, hasRealDatabases });
+      copies.set(region, copy);
+      await copy.start(application);
     }
   }
 }
