@@ -26,6 +26,15 @@ test("up -d: ends with the SDK's address and the next commands, and the last one
   expect((await workplace.run("down")).stdout).toContain("stopped 3 datacenters");
 });
 
+test("up: counts a single datacenter in the singular", async () => {
+  await using workplace = new Workplace();
+  const topology = { name: "one", primaryRegion: "west", regions: [{ region: "west", datacenters: ["west-a"] }] };
+  writeFileSync(join(workplace.directory, "topology.json"), JSON.stringify(topology));
+  const { stderr } = await workplace.run("up", "-d", "--topology", "topology.json");
+  await workplace.run("down");
+  expect(stderr).toContain("starting 1 datacenter\n");
+});
+
 test("up: reports a datacenter's exit immediately, and exits when the cluster is taken down elsewhere", async () => {
   await using workplace = new Workplace();
   const up = workplace.start("up", "--topology", "local", "--json");

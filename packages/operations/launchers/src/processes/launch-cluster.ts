@@ -5,7 +5,7 @@
 import { existsSync, lstatSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { type DatacenterId, KvorumError } from "@kvorum/base";
+import { counted, type DatacenterId, KvorumError } from "@kvorum/base";
 import { type ClusterStatus, changeRegionLease, clusterFlagOf } from "@kvorum/cluster";
 import { requireOutputDirectory, writeFailure } from "@kvorum/runtime/files";
 import { lockForSetup, refuseUnfinishedRestore } from "@kvorum/storage";
@@ -104,7 +104,7 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
     // A restarted cluster has no faults.
     await saveFaults(record, () => ({ instance: record.id }));
     const isListed = await listCluster(record, options.startDirectory);
-    options.onProgress(`starting ${record.datacenters.length} datacenters`);
+    options.onProgress(`starting ${counted(record.datacenters.length, "datacenter")}`);
     const unstarted = await startAllNodes(record, certificates, options);
     options.onProgress("waiting for a leader");
     const status = await awaitReady(record, options.signal, unstarted);
