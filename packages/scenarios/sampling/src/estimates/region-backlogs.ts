@@ -189,7 +189,9 @@ export class RegionBacklogs {
       const untilMs = { ...catchUp, low: catchUp.low - BLOCK.durationMsMax, high: shiftedEnd(ended, shifts).high };
       const at = (end: keyof Estimate): number => peakIn(timeUntil(untilMs[end]))[end];
       const low = lengthMsOf(timeUntil(catchUp.low)) < BLOCK.durationMsMax ? 0 : at("low");
-      return this.#inAnyRun({ value: at("value"), low, high: at("high") }, { region, field, ...time });
+      // A recovery includes the first commit after the fault, and so the limits that begin when the fault ends.
+      const limited = { ...time, toMs: Math.max(time.toMs, end.toMs) };
+      return this.#inAnyRun({ value: at("value"), low, high: at("high") }, { region, field, ...limited });
     };
     const exposuresIn = ({ fromMs, toMs }: Interval): readonly Exposure[] =>
       mustExist(this.#exposures.get(region as Region), "a region").filter((it) => it.toMs > fromMs && it.atMs <= toMs);
