@@ -45,6 +45,12 @@ export const BRANCH_LIMIT_MAX = 1_000_000;
 
 /** How often an import saves its position: --resume rewrites the records after it. */
 export const IMPORT_POSITION_INTERVAL_MS = 500;
+/** How often an import from a URL writes its progress to a log, in ms. */
+export const IMPORT_LOG_INTERVAL_MS = 10_000;
+/** How often an import closes a new store to raise its epoch, if it finds an expiry of keys in flight each time. */
+export const IMPORT_EPOCH_ATTEMPTS = 5;
+/** The longest `import --expire-in`, in ms: a hundred years. */
+export const IMPORT_EXPIRE_IN_MS_MAX: number = 36_500 * 86_400_000;
 /** Timeout of one read or write of an export or import: allows for several elections. */
 export const TRANSFER_TIMEOUT_MS = 30_000;
 
@@ -88,7 +94,7 @@ export const QUEUE_LISTED_DEFAULT = 20;
 /** A profile.json lists up to 20,000 calls of about 1 kB each when indented. */
 export const PROFILE_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Records of `bench bulk`: each takes about 5 kB of temporary disk space. */
+/** Records of `bench bulk` and `bench import`: each takes up to 5 kB of temporary disk space. */
 export const BENCH_RECORDS_MAX = 10_000_000;
 
 /** Runs of one sweep or of `run --seeds`: hours of work. The reports of a scenario's seeds, about 100 kB each, are held together. */
@@ -123,3 +129,5 @@ export const COMPOSE_START = {
   /** How much of the output of Compose is kept for a failure. A first start prints about 200 lines. */
   outputLinesMax: 1_000,
 } as const;
+/** An import counts the target's other records for this long, or as long as it took itself. From a distant region each batch is a round trip. */
+export const IMPORT_COUNT_MS = 2_000;

@@ -2,8 +2,9 @@
 
 import { KvorumError } from "@kvorum/base";
 import type { Report } from "@kvorum/scenario";
-import { type LoadedScenario, requireMeasurableAtSome, withSettings } from "@kvorum/scenario/loading";
+import { type LoadedScenario, requireMeasurableAtSome, rttMsToPrimary, withSettings } from "@kvorum/scenario/loading";
 import {
+  isLagPath,
   mustFindSetting,
   PLACEMENT_PATH,
   PRIMARY_REGION_PATH,
@@ -14,8 +15,8 @@ import {
   SWEEP_POINTS_MAX,
   spreadOver,
 } from "@kvorum/scenario/settings";
-import { defaultCandidates, PLACEMENTS_SIMULATED, rankPlacements, type Sweep } from "@kvorum/sweep";
-import { clientRegionHint, clientRegionsOf, findCloud, withClientRegions } from "@kvorum/wan";
+import { defaultCandidates, defaultLagRange, PLACEMENTS_SIMULATED, rankPlacements, type Sweep } from "@kvorum/sweep";
+import { clientRegionHint, clientRegionsOf, findCloud, replicationDelayMsOf, withClientRegions } from "@kvorum/wan";
 
 export interface SweepQuestion {
   readonly vary?: readonly string[];
@@ -33,19 +34,32 @@ export type SweepPlan =
       readonly points: readonly Settings[];
       readonly placement?: Sweep["placement"];
     }
-  | { readonly kind: "find"; readonly path: string; readonly range: SettingRange };
+  | { readonly kind: "find"; readonly path: string; readonly range: SettingRange }
+  | {
+      readonly kind: "find-lag";
+      readonly path: string;
+      readonly range: SettingRange;
+      /** Those that the path delays. */
+      readonly regions: readonly string[];
+    };
 
 /** Only a run tells which calls a function makes. Undefined if it was interrupted. */
 type RunUnchanged = () => Promise<Report | undefined>;
 
-/** @throws KvorumError invalid_argument */
+/**
+ * @param options.lag of --lag, which every point has
+ * @throws KvorumError invalid_argument
+ */
 export async function planSweep(
   loaded: LoadedScenario,
   { vary = [], find, placement, replicas }: SweepQuestion,
-  runUnchanged: RunUnchanged,
+  { lag, runUnchanged }: { readonly lag: Settings; readonly runUnchanged: RunUnchanged },
 ): Promise<SweepPlan> {
   if (replicas !== undefined) {
     return await planPlacements(loaded, placement, replicas, runUnchanged);
+  }
+  if (find !== undefined && isLagPath(find.replace(/=.*/s, ""))) {
+    return planLagSearch(loaded, find, lag);
   }
   if (find !== undefined) {
     const { path, text, isInteger } = parseAssignment(loaded, find);
@@ -70,7 +84,7 @@ export async function planSweep(
   );
   requireMeasurableAtSome(
     loaded,
-    points.map((point) => withSettings(loaded, point)),
+    points.map((point) => withSettings(loaded, { ...lag, ...point })),
   );
   return { kind: "grid", settings, points };
 }
@@ -81,6 +95,22 @@ export function regionsInUse(loaded: LoadedScenario): readonly string[] {
   const inTable = Object.values(latencies?.labels ?? {});
   const named = clientRegions.filter((region) => findCloud(region) === undefined || inTable.includes(region));
   return [...candidatesOf(loaded), ...named];
+}
+
+function planLagSearch(loaded: LoadedScenario, find: string, lag: Settings): SweepPlan {
+  const [path = "", text] = find.split(/=(.*)/s);
+  const at = (lagMs: number): LoadedScenario => withSettings(loaded, { ...lag, [path]: lagMs });
+  const [without, delayed] = [at(0).topology, at(1).topology];
+  const regions = delayed.regions
+    .map(({ region }) => region)
+    .filter((region) => replicationDelayMsOf(delayed, region) > replicationDelayMsOf(without, region));
+  // A plain number is in ms, as for --lag.
+  const range: SettingRange =
+    text === undefined
+      ? defaultLagRange(Math.min(...regions.map((region) => rttMsToPrimary(delayed, region) / 2)))
+      : { ...parseRange(text, { isInteger: true }), kind: "duration" };
+  requireMeasurableAtSome(loaded, [at(range.low), at(range.high)]);
+  return { kind: "find-lag", path, range, regions };
 }
 
 async function planPlacements(
@@ -136,7 +166,7 @@ function requireGrid(settings: Sweep["settings"]): void {
   const [first, second] = settings;
   const count = settings.reduce((product, { values }) => product * values.length, 1);
   if (first === undefined) {
-    refuse("a sweep needs --vary PATH=a,b,c, --find PATH=LOW..HIGH or --placement");
+    refuse("a sweep needs --vary PATH=a,b,c, --find PATH=LOW..HIGH, --find lag or --placement");
   } else if (settings.length > 2) {
     refuse(`a sweep varies one or two settings, found ${settings.length}`);
   } else if (first.path === second?.path) {

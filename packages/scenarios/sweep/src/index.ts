@@ -1,4 +1,5 @@
 export { type Boundary, findBoundary } from "./find-boundary.ts";
+export { checkLagPoint, defaultLagRange, findLag, NO_LAG } from "./find-lag.ts";
 export { PLACEMENTS_SIMULATED } from "./limits.ts";
 export { predictCapacity } from "./predict-capacity.ts";
 export { defaultCandidates, rankPlacements } from "./rank-placements.ts";

@@ -1,5 +1,5 @@
-// A scenario with the settings of `run --set`. Unlike a point of a sweep, a built-in scenario keeps checks that fit its regions.
-import { isTopologyPath, mustFindSetting } from "../settings/setting-paths.ts";
+// A scenario with the settings of `run --set` and `--lag`. Unlike a point of a sweep, a built-in scenario keeps checks that fit its regions.
+import { isLagPath, isTopologyPath, mustFindSetting } from "../settings/setting-paths.ts";
 import type { Settings } from "../settings/setting-values.ts";
 import { isBuiltIn } from "./find-scenario.ts";
 import { type LoadedScenario, withSettings } from "./load-scenario-file.ts";
@@ -26,7 +26,7 @@ export async function withOverrides(loaded: LoadedScenario, settings: Settings):
   if (
     mapped.mapping &&
     linkChecks.length > 0 &&
-    paths.some((it) => isTopologyPath(it) && !it.endsWith(".replicationDelayMs"))
+    paths.some((it) => isTopologyPath(it) && !isLagPath(it) && !it.endsWith(".replicationDelayMs"))
   ) {
     const notes = [
       ...mapped.mapping.notes,
@@ -35,4 +35,15 @@ export async function withOverrides(loaded: LoadedScenario, settings: Settings):
     return { ...changed, mapping: { ...mapped.mapping, notes } };
   }
   return { ...changed, scenario: { ...changed.scenario, expectations: [...expectations, ...linkChecks] } };
+}
+
+/**
+ * A point of a sweep that has overrides too. They are applied again with its settings, since those may move the primary region.
+ * @throws as withOverrides
+ */
+export async function withPoint(
+  loaded: LoadedScenario,
+  { overrides, settings }: { readonly overrides: Settings; readonly settings: Settings },
+): Promise<LoadedScenario> {
+  return withSettings(await withOverrides(loaded, overrides), { ...overrides, ...settings });
 }
