@@ -15,6 +15,7 @@ const CASES = {
   "a chain with a file": ["", "await files.readFile(import.meta.filename)", ADVANCE, 3],
   "a chain with a fetch": ['const url = await serve(() => "rate")', "await text(url)", ADVANCE, 3],
   "a chain with a sleep": ["", "await sleep(1)", ADVANCE, 2],
+  "a chain with a sleep that outlasts the close": ["", "await sleep(500)", ADVANCE, 2],
   "a chain that cleans up": [
     "",
     'try { for (;;) await kv.get(["a"]); } finally { await kv.delete(["a"]); }',
@@ -79,7 +80,6 @@ test.for(RUNTIMES)(
     await cluster.close(); ${CLOSED};
     result.push(await tick.catch(() => "rejected"));
     void Promise.reject(new RangeError()); ${CLOSED};
-    await createCluster("local");
     void (async () => await kv.get(["a"]))(); ${CLOSED}`;
     expect((await runTest(runtime, program)).result).toEqual([
       "rejected",
@@ -88,6 +88,19 @@ test.for(RUNTIMES)(
     ]);
   },
 );
+
+test.for(RUNTIMES)("%s: a close hides neither the last tick's own error nor a later mistake", async (runtime) => {
+  const program = `const result = [];
+    process.on("unhandledRejection", (error) => result.push(error.code ?? error.name));
+    routeOpenKv(cluster, { virtualTime: true });
+    const kv = await Deno.openKv();
+    setInterval(async () => { await kv.set(["a"], 1); await files.readFile("missing"); }, 1_000);
+    await cluster.advance(1_000);
+    await cluster.close();
+    void (async () => await kv.get(["a"]))(); ${CLOSED}`;
+  const { result } = await runTest(runtime, program, 'import files from "node:fs/promises";');
+  expect(result).toEqual(["ENOENT", "cluster_not_found"]);
+});
 
 test.for(RUNTIMES)("%s: timers work at once after a close that is not awaited", async (runtime) => {
   const program = `routeOpenKv(cluster, { virtualTime: true });

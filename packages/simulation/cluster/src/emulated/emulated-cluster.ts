@@ -16,6 +16,7 @@ import {
 } from "../simulated/datacenter-status.ts";
 import { conditionNotMet, type SimCluster } from "../simulated/sim-cluster.ts";
 import { slowDisksOf } from "../simulated/sim-datacenter.ts";
+import { endOfExpectedRefusals } from "../test-clock/expected-rejections.ts";
 import { UNTIL_MS_DEFAULT } from "../test-clock/limits.ts";
 import type { TestTime } from "../test-clock/test-time.ts";
 import { waitUntil } from "../test-clock/wait-until.ts";
@@ -247,6 +248,7 @@ export class EmulatedCluster extends FaultCalls<void> {
       kv[Symbol.dispose]();
     }
     await this.#cluster.close();
+    await endOfExpectedRefusals();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

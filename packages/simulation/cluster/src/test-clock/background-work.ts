@@ -27,8 +27,6 @@ export class BackgroundWork {
 
   constructor(isWaiting: () => boolean) {
     this.#isWaiting = isWaiting;
-    // The next test has begun, and its calls on a closed handle are its own mistakes.
-    expectRefusedCalls(false);
   }
 
   /** Of the calling code. */
@@ -65,7 +63,9 @@ export class BackgroundWork {
     return this.#track(result, false, (outcome) => {
       // The SDK would create the same error, but not tell which object that is.
       if (outcome.kind === "failed" && outcome.code !== "invalid_argument") {
-        throw outcome.code === "closed" ? new BadResource() : new KvorumError(outcome.code, outcome.message);
+        const error = outcome.code === "closed" ? new BadResource() : new KvorumError(outcome.code, outcome.message);
+        expectRejection(error);
+        throw error;
       }
     });
   }
@@ -104,14 +104,9 @@ export class BackgroundWork {
     if (!this.#isInterrupted(work.origin)) {
       return await result;
     }
-    expectRefusedCalls(true);
-    try {
-      const value = await result;
-      throwIfFailed?.(value);
-      return value;
-    } catch (error) {
-      expectRejection(error);
-      throw error;
-    }
+    expectRefusedCalls();
+    const value = await result;
+    throwIfFailed?.(value);
+    return value;
   }
 }

@@ -10,6 +10,7 @@ import {
 } from "@kvorum/host";
 import { realTime } from "@kvorum/runtime";
 import { ClusterClock } from "./cluster-clock.ts";
+import { expectRefusedCalls } from "./expected-rejections.ts";
 import { Fetches } from "./fetches.ts";
 import { CLOSE_WAIT_MAX, IMMEDIATES_AWAITED_MAX } from "./limits.ts";
 import { watchRealTimers } from "./real-timers.ts";
@@ -102,7 +103,11 @@ function restoreFetch(cluster: TestCluster, found: typeof fetch): void {
 function createClosingClock(): ApplicationClock {
   const { setTimeout, setInterval } = globalThis;
   const start: ApplicationClock["timers"]["start"] = (kind, callback, delayMs) => {
-    const timer = (kind === "interval" ? setInterval : setTimeout)(callback, delayMs);
+    const fire = (): void => {
+      expectRefusedCalls();
+      callback();
+    };
+    const timer = (kind === "interval" ? setInterval : setTimeout)(fire, delayMs);
     // It is a number in jsdom, and in earlier versions of Deno.
     realTime.setTimeout(() => timer.unref?.(), CLOSE_WAIT_MAX.realMs).unref();
     return timer;

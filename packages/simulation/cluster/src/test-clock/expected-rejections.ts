@@ -1,6 +1,7 @@
 // Keeps the errors that a close causes in background work from being reported as unhandled rejections. Code that awaits the work still
 // gets them. Handling a call's own promise would not do: the rejection that is reported is that of the application's function.
 import process from "node:process";
+import { setImmediate as nextIteration } from "node:timers/promises";
 import { runInThisContext } from "node:vm";
 import { KvorumError } from "@kvorum/base";
 import { interceptCalls } from "@kvorum/host";
@@ -9,7 +10,8 @@ import { BadResource } from "@kvorum/sdk";
 const EXPECTED = new WeakSet<object>();
 /** Node warns if one of these gets a handler later, as in a teardown. */
 const UNREPORTED_PROMISES = new WeakSet<object>();
-let expectsRefusals = false;
+/** The end of each period in which refused calls are expected. */
+const REFUSAL_PERIODS = new Set<Promise<void>>();
 let isFiltering = false;
 
 export function expectRejection(error: unknown): void {
@@ -17,12 +19,21 @@ export function expectRejection(error: unknown): void {
   filterRejections();
 }
 
-/** Work that continues after a close may call again, as in a `finally`. Its closed handle then throws without reaching the cluster. */
-export function expectRefusedCalls(isExpected: boolean): void {
-  expectsRefusals = isExpected;
-  if (isExpected) {
-    filterRejections();
-  }
+/**
+ * Work that continues after a close may call again, as in a `finally`. Its closed handle then throws without reaching the cluster.
+ * That is expected only until the runtime has reported the rejections of this tick, so that no mistake of a later test is hidden.
+ */
+export function expectRefusedCalls(): void {
+  filterRejections();
+  const ended: Promise<void> = nextIteration()
+    .then(nextIteration)
+    .then(() => void REFUSAL_PERIODS.delete(ended));
+  REFUSAL_PERIODS.add(ended);
+}
+
+/** Resolves when refused calls are reported again. */
+export async function endOfExpectedRefusals(): Promise<void> {
+  await Promise.all(REFUSAL_PERIODS);
 }
 
 /** An application may wrap the error. */
@@ -31,7 +42,7 @@ function isExpected(reason: unknown): boolean {
   for (const error of errors) {
     errors.add(Object(error).cause);
   }
-  return [...errors].some((error) => EXPECTED.has(Object(error)) || (expectsRefusals && isRefusal(error)));
+  return [...errors].some((error) => EXPECTED.has(Object(error)) || (REFUSAL_PERIODS.size > 0 && isRefusal(error)));
 }
 
 function isRefusal(error: unknown): boolean {
