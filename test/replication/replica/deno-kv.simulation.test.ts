@@ -126,7 +126,9 @@ test("queue: messages survive a leader crash, and one whose listener got no resp
   const again = cluster.submit(next, takeOf(30_000));
   const outcome = await untilAnswered(cluster, again);
   expect(outcome.kind === "queue" ? textsOf(outcome.deliveries) : outcome).toEqual(["one", "two"]);
-  expect(outcome).toMatchObject({ deliveries: [{ ...one, delivery: 2 }, { delivery: 2 }] });
+  expect(outcome).toMatchObject({
+    deliveries: [{ ...one, delivery: 2, attempt: { number: 1, expiries: 1 } }, { delivery: 2 }],
+  });
 });
 
 test("queue: a pending take resumes at the next leader after a crash", async () => {
@@ -149,7 +151,8 @@ test("queue: a finished message is removed, and a kept-alive one stays with its 
   await cluster.clock.advance(3_000);
   await cluster.outcomeOf(SINGAPORE, stepOf({ kind: "keep", deliveries: [mustExist(kept, "second")] }));
   await cluster.clock.advance(4_000);
-  expect(await taken(cluster, leader)).toEqual([]);
+  expect(await cluster.outcomeOf(leader, takeOf(500))).toEqual({ kind: "queue", deliveries: [] });
+  expect(textsOf(await taken(cluster, leader))).toEqual(["kept"]);
 });
 
 test("expiry: a record expires at the same index everywhere, and a new leader continues sweeping", async () => {

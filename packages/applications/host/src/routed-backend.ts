@@ -133,6 +133,7 @@ export class RoutedBackend implements KvBackend {
           return (isPoll ? poll : send)(operation, signal, call);
         },
         // The clock of a route may stop when the route ends.
+        hasOwnClock: true,
         pause: (durationMs, signal) =>
           Promise.race([this.#nextChange(), find()?.pause?.(durationMs, signal) ?? this.#nextChange()]),
         wallNowMs: () => find()?.wallNowMs?.() ?? realTime.wallNowMs(),

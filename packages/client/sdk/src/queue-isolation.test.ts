@@ -11,7 +11,7 @@ afterEach(() => void vi.useRealTimers());
 const work = (durationMs: number) => pause(durationMs, new AbortController().signal);
 
 /** Restarts the worker whenever a job calls `crash`. What the jobs of an ended worker do afterwards is ignored. */
-function supervise(run: (job: string, crash: () => void) => Promise<unknown>) {
+function supervise(run: (job: string, crash: () => void) => Promise<unknown>, listeners = 1) {
   const { kv, submitter } = openMemoryKv();
   const [started, done]: [string[], string[]] = [[], []];
   let stop = (): void => undefined;
@@ -26,11 +26,14 @@ function supervise(run: (job: string, crash: () => void) => Promise<unknown>) {
         start();
       }
     };
-    void worker.listenQueue(async (job: string) => {
+    const handle = async (job: string) => {
       started.push(job);
       await run(job, crash);
       void (isAlive && done.push(job));
-    });
+    };
+    for (let listener = 0; listener < listeners; listener++) {
+      void worker.listenQueue(handle);
+    }
   };
   const enqueue = async (jobs: readonly string[], backoffSchedule: number[] = []) => {
     const options = (job: string) => ({ backoffSchedule, keysIfUndelivered: [["lost", job]] });
@@ -50,6 +53,25 @@ test.for([0, 2_500, 9_000])("a job that ends its worker after %i ms uses up only
   expect(workers.done).toEqual(healthy);
   expect(await workers.lost()).toEqual(bad);
 });
+
+test.for([
+  [2, 0],
+  [2, 2_500],
+  [3, 9_000],
+] as const)(
+  "with %i listeners, a job that ends their process after %i ms costs no other job",
+  async ([count, afterMs]) => {
+    using workers = supervise(
+      (job, crash) => (job.startsWith("bad") ? work(afterMs).then(crash) : work(afterMs + 500)),
+      count,
+    );
+    const healthy = Array.from({ length: 6 }, (_, index) => `job ${index}`);
+    await workers.enqueue(["bad 0", ...healthy, "bad 1"]);
+    await vi.advanceTimersByTimeAsync(240_000);
+    expect(workers.done.toSorted()).toEqual(healthy);
+    expect(await workers.lost()).toEqual(["bad 0", "bad 1"]);
+  },
+);
 
 test("an isolated job gets every attempt of its schedule, and no more", async () => {
   using workers = supervise(async (_, crash) => crash());

@@ -15,6 +15,7 @@ import {
 } from "@kvorum/kv";
 import { errorFromOutcome } from "./deno-errors.ts";
 import { type HandlerRun, runHandler } from "./handle-lifecycle.ts";
+import { JobIsolation } from "./job-isolation.ts";
 import type { KvSession } from "./kv-session.ts";
 import type { KvListenOptions } from "./kv-types.ts";
 import { POLL_RETRY_MS, QUEUE_ISOLATION_MS, QUEUE_KEEP_MS, QUEUE_POLL_MS } from "./limits.ts";
@@ -25,6 +26,8 @@ import { isTransientFailure } from "./remote/polling.ts";
 import { v8Serializer } from "./values/v8-serializer.ts";
 
 export type QueueHandler = (message: unknown) => unknown;
+
+const PROCESS_ISOLATION = new JobIsolation();
 
 export class QueueListener {
   readonly #session: KvSession;
@@ -37,6 +40,9 @@ export class QueueListener {
   readonly #stopping: AbortController;
   /** Being handled, or awaiting confirmation of the result. Invariant: at most #concurrency. */
   readonly #held = new Set<Delivery>();
+  /** Taken, and waiting for an isolation to end or to become possible. */
+  #unstarted: readonly Delivery[] = [];
+  readonly #isolation: JobIsolation;
   #onPlaceFree: (() => void) | null = null;
 
   /** @throws TypeError — invalid options */
@@ -48,6 +54,13 @@ export class QueueListener {
     this.#call = session.beginCall("listenQueue");
     this.#stopping = abortedByAny(session.lifecycle.closingSignals);
     this.#draining = abortedByAny([...session.lifecycle.drainingSignals, this.#stopping.signal, signal]);
+    this.#isolation = session.submitter.hasOwnClock ? new JobIsolation() : PROCESS_ISOLATION;
+    // A handler that hangs after its handle was closed must not delay the isolated messages of other listeners.
+    onAbort(this.#stopping.signal, () => {
+      for (const delivery of this.#held) {
+        this.#isolation.jobEnded(delivery);
+      }
+    });
   }
 
   /** Resolves when it has drained, or when the session or its client is closed; rejects on a non-retryable error. */
@@ -92,7 +105,16 @@ export class QueueListener {
       await this.#placeFree(this.#draining.signal);
       return;
     }
+    if (this.#isolation.isActive) {
+      await this.#isolation.nextChange(this.#draining.signal);
+      return;
+    }
     const outcome = await this.#step({ kind: "take", messagesMax }, QUEUE_POLL_MS);
+    this.#unstarted = outcome.kind === "queue" ? outcome.deliveries : [];
+    while (this.#isolation.isActive && !this.#draining.signal.aborted) {
+      await this.#isolation.nextChange(this.#draining.signal);
+    }
+    this.#unstarted = [];
     if (this.#draining.signal.aborted) {
       return; // any messages in this outcome are redelivered
     }
@@ -114,23 +136,25 @@ export class QueueListener {
     }
   }
 
-  /** No message is taken until it resolves. */
+  /** No listener of the process takes or starts a message until it resolves. */
   async #deliverAlone(delivery: Delivery, { expiries }: DeliveryAttempt): Promise<void> {
     const limitMs = QUEUE_ISOLATION_MS * 2 ** (expiries - QUEUE_ISOLATION_EXPIRIES);
-    this.#held.add(delivery);
-    await this.#untilHeldAtMost(1, limitMs);
-    this.#held.delete(delivery);
+    this.#isolation.begin();
+    this.#unstarted = [delivery];
+    await this.#untilNoJobRuns(limitMs);
+    this.#unstarted = [];
     if (!this.#draining.signal.aborted) {
       void this.#deliver(delivery);
-      await this.#untilHeldAtMost(0, limitMs);
+      await this.#untilNoJobRuns(limitMs);
     }
+    this.#isolation.end();
   }
 
-  async #untilHeldAtMost(count: number, limitMs: number): Promise<void> {
+  async #untilNoJobRuns(limitMs: number): Promise<void> {
     const waiting = abortedByAny([this.#draining.signal]);
     void this.#session.pause(limitMs, waiting.signal).then(() => waiting.abort());
-    while (this.#held.size > count && !waiting.signal.aborted) {
-      await this.#placeFree(waiting.signal);
+    while (this.#isolation.hasRunningJobs && !waiting.signal.aborted) {
+      await this.#isolation.nextChange(waiting.signal);
     }
     waiting.abort();
   }
@@ -139,6 +163,7 @@ export class QueueListener {
   async #deliver(delivery: Delivery): Promise<void> {
     assert(this.#held.size < this.#concurrency, `a handler is free, found ${this.#held.size} busy`);
     this.#held.add(delivery);
+    this.#isolation.jobStarted(delivery);
     const run = this.#session.lifecycle.handlerStarted();
     this.#session.bookmarks.saw(delivery.versionstamp); // the session must see the writes committed with the message
     if (delivery.attempt?.isIsolated) {
@@ -149,6 +174,7 @@ export class QueueListener {
     this.#session.lifecycle.handlerReturned(run);
     await this.#finish(delivery, ok);
     this.#held.delete(delivery);
+    this.#isolation.jobEnded(delivery);
     this.#onPlaceFree?.();
     this.#stopIfDrained();
     this.#session.lifecycle.handlerEnded();
@@ -184,8 +210,11 @@ export class QueueListener {
 
   /** A renewal is not retried: the next follows soon, and a message whose lease expires is redelivered. */
   async #keep(): Promise<void> {
-    if (this.#held.size > 0 && !this.#stopping.signal.aborted) {
-      const deliveries = [...this.#held].map(({ versionstamp, position, delivery }) => ({
+    const kept = [...this.#held, ...this.#unstarted];
+    if (kept.length > 0 && !this.#stopping.signal.aborted) {
+      // A keep-alive with a single entry says that the message is running alone, so one that has not started is named twice.
+      const entries = kept.length === 1 ? [...kept, ...this.#unstarted] : kept;
+      const deliveries = entries.map(({ versionstamp, position, delivery }) => ({
         versionstamp,
         position,
         delivery,

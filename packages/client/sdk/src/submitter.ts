@@ -44,6 +44,8 @@ export interface Submitter {
    * clock that advances on demand need not advance for it.
    */
   pause?(durationMs: number, signal: AbortSignal): Promise<void>;
+  /** Whether a tool decides how fast `pause` runs. Its queue listeners then never wait for other listeners, whose clock may stand still. */
+  readonly hasOwnClock?: boolean;
   /** The backend's wall time in integer ms since 1970, the base for times in writes. Default: the system clock. */
   wallNowMs?(): number;
   /** Ends everything at once; idempotent. No timer or socket is left. */
