@@ -119,6 +119,25 @@ test.for([
   });
 });
 
+test("--find lag: lists an error that rises by no more than chance explains", async () => {
+  // Lag adds one 404 to those that the script returns on purpose.
+  const isMissing = "number % 2 === 0 || (number === 11 && value === null)";
+  const read = 'kv.set(["own", number], 1).then(() => new Promise((resolve) => setTimeout(resolve, 500)))';
+  await using place = placeWith({
+    run: `${read}.then(() => kv.get(["own", number], { consistency: "eventual" }))
+      .then(({ value }) => new Response(null, { status: ${isMissing} ? 404 : 200 }))`,
+  });
+  const { stdout } = await place.run("sweep", "app.ts", "--find", "lag=1s..2s", ...ONE_SEED);
+  const [, before, after] =
+    /404 \((\d+) times\)\nThese rise with lag.*\n.*404 \((\d+) times at 1 s\)/.exec(stdout) ?? [];
+  expect(Number(after) - Number(before), stdout).toBe(1);
+});
+
+test("best case: a script that only watches is told so", async () => {
+  await using place = placeWith({ run: 'kv.watch([["a"]], { consistency: "eventual" }).getReader().read()' });
+  expect((await place.run("run", "app.ts", "--on", "sim")).stdout).toContain(BEST_CASE);
+});
+
 test.for([[[]], [["--seeds", "1..2"]]])("best case: a run %j that passes says so once", async ([flags = []]) => {
   await using place = placeWith({});
   const { exitCode, stdout } = await place.run("run", "app.ts", "--on", "sim", ...flags);

@@ -29,8 +29,9 @@ export function lagLines(result: LagResult, path: string, points: readonly Sweep
     return [
       result.outcome === "passes"
         ? `${passes} at all ${points.length} values tried, ${upTo}.`
-        : `${passes} ${upTo}, but no read reached a delayed replica. Strong reads never do.`,
+        : `${passes} ${upTo}, but no read reached a delayed replica. A strong read never does, nor one from another region.`,
       ...known,
+      ...riseLines(baseline, points, msOf),
       ...(known.length === 0 ? [] : ownWriteAdvice(baseline)),
     ];
   }
@@ -55,6 +56,22 @@ export function lagLines(result: LagResult, path: string, points: readonly Sweep
       : [`The failure is intermittent: it is absent at ${between.map((it) => formatExactMs(msOf(it))).join(", ")}.`]),
     ...known,
   ];
+}
+
+/** A rare bug may hide among errors that the script causes on purpose, such as wrong passwords. */
+function riseLines(
+  baseline: SweepPoint,
+  points: readonly SweepPoint[],
+  msOf: (point: SweepPoint) => number,
+): readonly string[] {
+  const rises = baseline.errors.flatMap((before) => {
+    const countAt = ({ errors }: SweepPoint): number => errors.find(({ id }) => id === before.id)?.count ?? 0;
+    const worst = points.reduce((most, point) => (countAt(point) > countAt(most) ? point : most), baseline);
+    const count = formatCount(countAt(worst), "time");
+    return worst === baseline ? [] : [`- ${before.text} (${count} at ${formatExactMs(msOf(worst))})`];
+  });
+  const heading = "These rise with lag, but chance could explain that. To be sure, assert on the expected result:";
+  return rises.length === 0 ? [] : [heading, ...rises];
 }
 
 /** The failed checks that the point's errors do not already describe. */

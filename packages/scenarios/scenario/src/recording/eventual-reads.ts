@@ -56,9 +56,8 @@ export class EventualReads {
     const { region } = outcome.provenance;
     const counts = this.served.get(region) ?? { region, reads: 0, eventualOfScript: 0 };
     counts.reads += 1;
-    counts.eventualOfScript += Number(
-      isOfScript && operation.kind === "read" && operation.consistency.level === "eventual",
-    );
+    const isEventual = "consistency" in operation && operation.consistency.level === "eventual";
+    counts.eventualOfScript += Number(isOfScript && isEventual);
     this.served.set(region, counts);
   }
 
