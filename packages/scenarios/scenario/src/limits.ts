@@ -159,6 +159,11 @@ export const MISSED_VERSIONS_MAX = 1_000;
 export const CAUGHT_UP_MARGIN_MS = 50;
 /** A fault has set a region back if its lag exceeded that by this many ms: more than spikes and a lazy follower add. */
 export const FELL_BEHIND_MS = 100;
+/**
+ * A recovery waits this long for the first commit after its fault, in ms: enough for an election, and for a replica to find the new
+ * leader. The lag of a later commit is more likely that of the load.
+ */
+export const RECOVERY_IDLE_MS_MAX = 5_000;
 /** A region's backlog ends once its lag is normal for this long, in ms: near a link's capacity, lag crosses the line many times. */
 export const BACKLOG_CALM_MS = 500;
 
