@@ -3,7 +3,7 @@
 //
 // The faults of a run rarely meet a backlog, and its liveness phase allows 90 s. So these checks inject drawn faults of their own. They
 // use only the indexes in the statuses and the outcomes of reads. Their writes are in no history.
-import { LOG_INDEX_MAX, mustExist, type Prng } from "@kvorum/base";
+import { LOG_INDEX_MAX, mustExist, type Prng, type Region } from "@kvorum/base";
 import { drawOne } from "@kvorum/cluster";
 import { encodeKey, partsOfVersionstamp } from "@kvorum/keyspace";
 import type { Consistency, Outcome } from "@kvorum/kv";
@@ -68,6 +68,7 @@ export class BacklogCheck {
   readonly #random: Prng;
   /** The leader's commit index over time. */
   readonly #commits: { readonly atMs: number; readonly index: number }[] = [];
+  /** The learners of one region. */
   readonly #behind: readonly SimDatacenter[];
   /** The most that the region's slowest learner was seen to have applied, or to hold back on purpose. */
   #appliedIndex = 0;
@@ -101,7 +102,7 @@ export class BacklogCheck {
     for (let count = this.#random.integer(1, PROGRESS.faultsMax); count > 0; count--) {
       faults.push(await this.#injectFault());
     }
-    const found = (await this.#checkRate()) ?? (await this.#checkBoundedReads());
+    const found = (await this.#checkRate()) ?? (await this.#checkBoundedReads(region));
     isDone.load = true;
     await load;
     probes.hit("progress_checked");
@@ -183,10 +184,10 @@ export class BacklogCheck {
     return received >= PROGRESS.shareMin * carried ? null : { judge: "replica-progress", message };
   }
 
-  async #checkBoundedReads(): Promise<Violation | null> {
+  async #checkBoundedReads(region: Region): Promise<Violation | null> {
     const { cluster, time, timeline } = this.#world;
     // A learner can prove no age for a time at which it was paused or cut off. A delayed one still shows the state of that time.
-    const delayMs = Math.max(...this.#behind.map(({ region }) => replicationDelayMsOf(cluster.topology, region)));
+    const delayMs = replicationDelayMsOf(cluster.topology, region);
     if (delayMs > 0) {
       await time.advance(delayMs);
     }
