@@ -1,4 +1,5 @@
 // A region that applies writes late on purpose. The expected times come from the clients' acknowledgements alone.
+import { setImmediate } from "node:timers/promises";
 import { mustExist, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { encodeKey } from "@kvorum/keyspace";
 import { TOKEN_DATABASE } from "@kvorum/kv";
@@ -178,4 +179,40 @@ test("delay: a backup of a delayed replica has the held writes", async () => {
   const source = { replica: mustExist(replica ?? undefined, "c"), state: mustExist(process?.stores.state, "state") };
   const [first] = await Array.fromAsync(readState({ cluster: "late", datacenter, ...source }));
   expect(first?.position?.index).toBe(cluster.datacenter("a").status?.commitIndex);
+});
+
+test("delay: a watch in another region does not let it pass", async () => {
+  await using cluster = await createCluster(topologyOf(30_000));
+  const watch = cluster
+    .client(OTHER)
+    .watch([["a"]], EVENTUAL)
+    .getReader();
+  await watch.read();
+  cluster.pauseShipping(OTHER);
+  await cluster.client(PRIMARY).set(["a"], 1);
+  const startMs = cluster.nowMs;
+  void watch.read().catch(() => undefined);
+  // The clock has stopped once it stays the same for several loop iterations.
+  for (let still = 0; still < 10; ) {
+    const beforeMs = cluster.nowMs;
+    await setImmediate();
+    still = cluster.nowMs === beforeMs ? still + 1 : 0;
+  }
+  expect(cluster.nowMs - startMs).toBeCloseTo(5_000, 0);
+  await watch.cancel();
+});
+
+test.for<[string, (cluster: Awaited<ReturnType<typeof createCluster>>) => unknown]>([
+  ["partition()", (cluster) => cluster.partition(LATE)],
+  ["pauseShipping()", (cluster) => cluster.pauseShipping(LATE)],
+  ["disconnect()", (cluster) => cluster.disconnect(LATE)],
+  ["total loss", (cluster) => cluster.loss(LATE, null, 100)],
+])("delay: caughtUp() does not wait for a restarted region that is cut off by %s", async ([, cutOff]) => {
+  await using cluster = await createCluster(topologyOf(2_000));
+  await cluster.caughtUp();
+  cutOff(cluster);
+  await cluster.restart(LATE);
+  const startMs = cluster.nowMs;
+  await cluster.caughtUp();
+  expect(cluster.nowMs).toBe(startMs);
 });

@@ -22,7 +22,7 @@ export function watchCatchUp(cluster: SimCluster): () => boolean {
     const isReady = (it: ReplicaStatus): boolean =>
       it.diverged !== null ||
       it.removal !== null ||
-      (it.whyUnreadable === null && (isDelaying(it) || network.isPartitioned(leader.datacenter, it.datacenter)));
+      (it.whyUnreadable === null && (isDelaying(it) || network.isCutOff(leader.datacenter, it.datacenter)));
     const areReady = statuses.every(isReady);
     if (target?.epoch !== leader.epoch) {
       target = areReady && statuses.every((it) => caughtUpIndexOf(it) >= leader.commitIndex) ? leader : undefined;

@@ -2,11 +2,16 @@
 import type { WallMs } from "@kvorum/base";
 import type { Clock } from "@kvorum/replica";
 
-/**
- * `foreground`: the caller awaits the work, so time advances until it ends. A function: background work that may never end, such as a
- * watch. Time advances for it only while the function says that it has a result coming by that wall time.
- */
-export type Demand = "foreground" | ((until: WallMs) => boolean);
+/** Work that may never end, such as a watch. */
+export interface BackgroundDemand {
+  /** Time advances for the work only while it has a result coming by that wall time. */
+  hasResultBy(until: WallMs): boolean;
+  /** How long a deliberate delay may hold that result back. Default: 0. */
+  delayMs?(): number;
+}
+
+/** `foreground`: the caller awaits the work, so time advances until it ends. */
+export type Demand = "foreground" | BackgroundDemand;
 
 export interface ClusterTime {
   readonly clock: Clock;

@@ -13,32 +13,45 @@ import {
   type StateReader,
   type WatchOperation,
 } from "@kvorum/kv";
+import { longestDelayMsOf, regionOf, replicationDelayMsOf, type Topology } from "@kvorum/wan";
 import type { Demand } from "./cluster-time.ts";
 import type { SimDatacenter } from "./sim-datacenter.ts";
 
 export class PollActivity {
   readonly #datacenters: readonly SimDatacenter[];
+  readonly #topology: Topology;
   /** Messages that a handler is processing, with the signal that stops its listener. */
   readonly #handled = new Map<string, AbortSignal | undefined>();
   /** The log index of each key's last write. Null in a cluster without a delayed region. */
   readonly #writtenAt: Map<string, number> | null;
 
-  constructor(datacenters: readonly SimDatacenter[], { hasDelay }: { readonly hasDelay: boolean }) {
+  constructor(datacenters: readonly SimDatacenter[], topology: Topology) {
     this.#datacenters = datacenters;
-    this.#writtenAt = hasDelay ? new Map() : null;
+    this.#topology = topology;
+    this.#writtenAt = longestDelayMsOf(topology) > 0 ? new Map() : null;
   }
 
-  /** @param watchedAt the datacenter that last answered a watch of this client */
-  demandOf(operation: Operation, watchedAt: DatacenterId | undefined): Demand {
+  /** @param watchedAt the datacenter to which this client last sent a watch that a replica may serve */
+  demandOf(operation: Operation, watchedAt: () => DatacenterId | undefined): Demand {
     // The first poll of a watch is answered at once.
     if (operation.kind === "watch" && operation.seen !== null) {
-      return (until) =>
-        this.#read((reader) => hasChange(reader, operation, until)) || this.#hasHeldWrite(operation, watchedAt);
+      return {
+        hasResultBy: (until) =>
+          this.#read((reader) => hasChange(reader, operation, until)) || this.#hasHeldWrite(operation, watchedAt()),
+        delayMs: () => (operation.consistency.level === "strong" ? 0 : this.delayMsAt(watchedAt())),
+      };
     }
     if (operation.kind === "queue" && operation.step.kind === "take") {
-      return (until) => this.#read((reader) => this.#hasMessage(reader, operation.database ?? "", until));
+      return {
+        hasResultBy: (until) => this.#read((reader) => this.#hasMessage(reader, operation.database ?? "", until)),
+      };
     }
     return "foreground";
+  }
+
+  /** The deliberate delay of the datacenter's region. */
+  delayMsAt(datacenter: DatacenterId | undefined): number {
+    return datacenter === undefined ? 0 : replicationDelayMsOf(this.#topology, regionOf(this.#topology, datacenter));
   }
 
   /** To be called for every completed operation. */
