@@ -46,14 +46,25 @@ const WORK = `import { start } from "./start.mjs";
     if (kind !== undefined) return await start(kind, { kinds, opens });
     const results = [];
     for (const [opener, path] of opens) {
-      try {
-        const kv = await openers[opener](path ?? undefined);
-        await kv.set(["a"], 1);
-        await kv.close();
-        results.push("written");
-      } catch (error) {
-        results.push(/^a Worker cannot open .* Make the KV calls in the main thread/.test(error.message) ? "refused" : error.message);
+      const kv = await openers[opener](path ?? undefined);
+      const resultOf = async (call) => {
+        try {
+          await call();
+          return "written";
+        } catch (error) {
+          return /^a Worker cannot use .* Make the KV calls in the main thread/.test(error.message) ? "refused" : error.message;
+        }
+      };
+      const found = new Set([await resultOf(() => kv.set(["a"], 1))]);
+      if (found.has("refused")) {
+        const calls = [() => kv.get(["a"]), () => kv.getMany([["a"]]), () => kv.list({ prefix: [] }).next(), () => kv.delete(["a"]),
+          () => kv.atomic().sum(["n"], 1n).commit(), () => kv.enqueue(1), () => kv.watch([["a"]], { raw: true }).getReader().read()];
+        // KV Connect has no listeners.
+        if (!/^http/.test(path)) calls.push(() => kv.listenQueue(() => {}));
+        for (const call of calls) found.add(await resultOf(call));
       }
+      await kv.close();
+      results.push([...found].join("+"));
     }
     return results;
   }`;
@@ -161,7 +172,7 @@ test.for([
 test("a web worker without permissions still runs", async () => {
   using project = new Project({
     "deno.json": '{ "unstable": ["kv", "worker-options"] }',
-    "worker.ts": "onmessage = () => Deno.openKv().catch((error) => postMessage(error.code));",
+    "worker.ts": "onmessage = async () => (await Deno.openKv()).get([1]).catch((error) => postMessage(error.code));",
     "app.ts": `export const ask = () => new Promise((resolve) => {
       const worker = new Worker(new URL("worker.ts", import.meta.url), { type: "module", deno: { permissions: "none" } });
       worker.onmessage = ({ data }) => resolve(console.error("= " + data), worker.terminate());

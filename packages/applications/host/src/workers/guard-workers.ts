@@ -1,8 +1,8 @@
 // Starts an application's workers with a guard, which refuses their real stores and guards their own workers in turn. The guard is the
-// text of the functions in PARTS, since no file is readable for every worker and survives every bundler.
+// text of the functions in PARTS, since a worker on Deno may have no permission to read a file.
+import { fileURLToPath } from "node:url";
 import type { WorkerOptions } from "node:worker_threads";
-import { loadOnDeno, type WorkerModule } from "./load-on-deno.ts";
-import { prependCode } from "./prepend-code.ts";
+import { loadOnDeno, readFileSource, type WorkerModule } from "./load-on-deno.ts";
 import { refuseStores, type StoreRules } from "./refuse-stores.ts";
 
 /** Undefined if the calling code is the tool's, whose workers get no guard. */
@@ -12,35 +12,39 @@ type Start = (construct: (...values: unknown[]) => object, values: readonly unkn
 interface Parts {
   readonly guardStarts: typeof guardStarts;
   readonly loadOnDeno: typeof loadOnDeno;
-  readonly prependCode: typeof prependCode;
+  readonly readFileSource: typeof readFileSource;
   readonly refuseStores: typeof refuseStores;
 }
 
-const PARTS: Parts = { guardStarts, loadOnDeno, prependCode, refuseStores };
+const PARTS: Parts = { guardStarts, loadOnDeno, readFileSource, refuseStores };
 
 /** Call it once per thread, and before other code replaces the classes: the guard must also precede what that code preloads. */
 export function guardWorkers(findRules: FindRules): void {
-  guardStarts(PARTS, findRules);
+  guardStarts(PARTS, findRules, fileURLToPath(new URL("./preload-guard.cjs", import.meta.url)));
 }
 
 /** Also runs in the worker as text, so it can use nothing else of this module. */
-function guardStarts(parts: Parts, findRules: FindRules): void {
-  const marker = "/*kvorum.guard*/";
+// biome-ignore lint/complexity/noExcessiveLinesPerFunction: its helpers must be part of its text
+function guardStarts(parts: Parts, findRules: FindRules, preloadPath: string): void {
+  const threads = process.getBuiltinModule("node:worker_threads");
   const isDeno = "deno" in process.versions;
   const moduleOf = (source: string): string => `data:text/javascript,${encodeURIComponent(source)}`;
   /** An expression that installs the guard, and whose value is the parts. tsx wraps functions in calls of __name. */
   const guardOf = (rules: StoreRules): string => {
     const texts = Object.entries(parts).map(([name, part]) => `${name}: ${part}`);
-    const install = "(parts, rules) => (parts.refuseStores(rules), parts.guardStarts(parts, () => rules), parts)";
-    return `${marker}((__name) => (${install})({ ${texts} }, ${JSON.stringify(rules)}))((named) => named)`;
+    const install =
+      "(parts, rules, path) => (parts.refuseStores(rules), parts.guardStarts(parts, () => rules, path), parts)";
+    const values = `{ ${texts} }, ${JSON.stringify(rules)}, ${JSON.stringify(preloadPath)}`;
+    // The declarations of an eval worker are global, so they would hide these from the guard's later calls.
+    const globals = "{ Error, JSON, Map, Math, Object, Proxy, Reflect, String, URL, process }";
+    return `((__name, ${globals}) => (${install})(${values}))((named) => named, globalThis)`;
   };
   /** The specifier is a literal, so that a worker without permissions may import it. */
   const wrapperOf = (own: WorkerModule, rules: StoreRules): string => {
     const urls = [moduleOf('globalThis[Symbol.for("kvorum.workerLoaded")]();'), own.url];
     const both = moduleOf(urls.map((url) => `import ${JSON.stringify(url)};`).join(""));
-    return moduleOf(
-      `await ${guardOf(rules)}.loadOnDeno(${JSON.stringify(own)}, () => import(${JSON.stringify(both)}));`,
-    );
+    const module = JSON.stringify({ ...own, fileSource: parts.readFileSource(own.url) });
+    return moduleOf(`await ${guardOf(rules)}.loadOnDeno(${module}, () => import(${JSON.stringify(both)}));`);
   };
 
   const startWebWorker: Start = (construct, [specifier, options], rules) => {
@@ -57,6 +61,13 @@ function guardStarts(parts: Parts, findRules: FindRules): void {
     );
   };
   const startThreadOnDeno: Start = (construct, [file, options], rules) => {
+    if (Object(options).eval && typeof file === "string") {
+      // In one script, the code's declarations would be hoisted above the guard. Deno ignores a "use strict" here, as the semicolon does.
+      const settings =
+        '{ filename: "[worker eval]", importModuleDynamically: vm.constants.USE_MAIN_CONTEXT_DEFAULT_LOADER }';
+      const run = `(vm) => vm.runInThisContext(${JSON.stringify(`;${file}`)}, ${settings})`;
+      return construct(`${guardOf(rules)}; (${run})(process.getBuiltinModule("node:vm"));`, options);
+    }
     const { isAbsolute } = process.getBuiltinModule("node:path");
     const isPath = typeof file === "string" && (isAbsolute(file) || /^\.\.?[\\/]/.test(file));
     const url = isPath ? process.getBuiltinModule("node:url").pathToFileURL(file) : Object(file);
@@ -66,23 +77,34 @@ function guardStarts(parts: Parts, findRules: FindRules): void {
   };
   const startThreadOnNode: Start = (construct, [file, given], rules) => {
     const options: WorkerOptions = Object(given);
-    const start = (flags: readonly string[]): object =>
-      construct(file, { ...options, execArgv: [`--import=${moduleOf(guardOf(rules))}`, ...flags] });
-    try {
-      return start(options.execArgv ?? process.execArgv);
-    } catch (error) {
-      if (Object(error).code !== "ERR_WORKER_INVALID_EXEC_ARGV" || options.execArgv) {
-        throw error;
+    const execArgv = options.execArgv ?? process.execArgv;
+    const start = (flags: readonly string[]): object => {
+      try {
+        return construct(file, { ...options, execArgv: [`--require=${preloadPath}`, ...flags] });
+      } catch (error) {
+        if (Object(error).code !== "ERR_WORKER_INVALID_EXEC_ARGV" || options.execArgv) {
+          throw error;
+        }
+        // Flags such as --expose-gc apply to the whole process, and a worker cannot be given them. Only the message names them, and
+        // only up to the first one with a separate value.
+        const refused = String(Object(error).message)
+          .replace(/^.*?: /, "")
+          .split(", ");
+        const kept = flags.filter((flag, i) => !refused.includes(flag.startsWith("-") ? flag : `${flags[i - 1]}`));
+        if (kept.length === flags.length) {
+          throw error;
+        }
+        return start(kept);
       }
-      // Flags such as --expose-gc apply to the whole process, and a worker cannot be given them. Only the message names them.
-      const refused = String(Object(error).message).split(/,? /);
-      return start(process.execArgv.filter((flag) => !refused.includes(flag)));
+    };
+    // The worker sees the flags that it would have had, and its child processes inherit those.
+    threads.setEnvironmentData("kvorum.guard", `process.execArgv = ${JSON.stringify(execArgv)}; ${guardOf(rules)}`);
+    try {
+      return start(execArgv);
+    } finally {
+      threads.setEnvironmentData("kvorum.guard", undefined);
     }
   };
-  const startThread: Start = (construct, [file, options], rules) =>
-    Object(options).eval && typeof file === "string"
-      ? construct(parts.prependCode({ code: file, first: guardOf(rules) }), options)
-      : (isDeno ? startThreadOnDeno : startThreadOnNode)(construct, [file, options], rules);
 
   const replace = (holder: object, start: Start): void => {
     const construct = (Native: new () => object, values: unknown[], subclass: () => void): object => {
@@ -93,12 +115,10 @@ function guardStarts(parts: Parts, findRules: FindRules): void {
     const value = new Proxy(Reflect.get(holder, "Worker"), { construct });
     Object.defineProperty(holder, "Worker", { value, writable: true, configurable: true });
   };
-  replace(process.getBuiltinModule("node:worker_threads"), startThread);
+  replace(threads, isDeno ? startThreadOnDeno : startThreadOnNode);
   if (isDeno) {
     replace(globalThis, startWebWorker);
   } else {
-    // A child process would inherit the flag.
-    process.execArgv = process.execArgv.filter((flag) => !flag.includes(encodeURIComponent(marker)));
     process.getBuiltinModule("node:module").syncBuiltinESMExports();
   }
 }

@@ -5,7 +5,6 @@ import process from "node:process";
 import type { WorkerOptions } from "node:worker_threads";
 import type { RealWorkTracker } from "../real-work-tracker.ts";
 import { interceptCalls, replaceProperties } from "../replace-properties.ts";
-import { prependCode } from "./prepend-code.ts";
 import { PROBE_KEY, probeSource } from "./probe.ts";
 import { type FutileWaits, type WatchedWorker, WorkerWatch } from "./worker-watch.ts";
 
@@ -25,6 +24,9 @@ const NODE_EVENTS = new Map<unknown, "message" | "exit" | "other">([
   ["error", "other"],
   ["online", "other"],
 ]);
+/** "use strict" after only white space, comments and other directives. */
+const STRICT_PROLOGUE =
+  /^(?:\s|\/\/.*[\r\n]|\/\*(?:[^*]|\*(?!\/))*\*\/|(?:"[^"\n]*"|'[^'\n]*')(?:\s*;)?)*?(["'])use strict\1/;
 const IS_DENO = "deno" in process.versions;
 
 /** By worker, and by each port whose other end a worker has. They outlive a test, as a module's pool does. */
@@ -131,7 +133,7 @@ function startNodeWorker(construct: Construct, values: readonly unknown[]): Star
   try {
     const worker =
       options.eval && typeof file === "string"
-        ? construct([prependCode({ code: file, first: source }), options])
+        ? construct([prependProbe(file, source), options])
         : construct([file, { ...options, execArgv }]);
     return { worker, ping };
   } catch (error) {
@@ -143,6 +145,13 @@ function startNodeWorker(construct: Construct, values: readonly unknown[]): Star
   } finally {
     setEnvironmentData(PROBE_KEY, undefined);
   }
+}
+
+/** Node preloads nothing before `eval`. The probe adds no line, and repeats a "use strict" that it displaces from the start. */
+function prependProbe(code: string, probe: string): string {
+  const hashbang = /^#!.*\r?\n/.exec(code)?.[0] ?? "";
+  const body = code.slice(hashbang.length);
+  return `${hashbang}${STRICT_PROLOGUE.test(body) ? '"use strict";' : ""}(0, eval)(${JSON.stringify(probe)});${body}`;
 }
 
 /** Deno preloads nothing into a worker, so a wrapper module imports the probe and then the worker's module. */

@@ -7,28 +7,57 @@
 export interface WorkerModule {
   readonly kind: "web" | "node";
   readonly url: string;
+  readonly fileSource?: string | undefined;
+}
+
+/**
+ * The text of a file that uses `import.meta`. The parent reads it, since the worker may lack the permission. Workers get this function
+ * as text, so it can use nothing else of this module.
+ */
+export function readFileSource(url: string): string | undefined {
+  let source: string | undefined;
+  try {
+    source = process.getBuiltinModule("node:fs").readFileSync(new URL(url), "utf8");
+    if (source.includes("import.meta") && !/\.c[jt]s$/.test(url)) {
+      // This runs nothing. It throws unless the file is a plain script, which may be CommonJS and must stay as it is.
+      process.getBuiltinModule("node:vm").compileFunction(source.replace(/^#!/, "//"));
+    }
+    return undefined;
+  } catch {
+    // Undefined if it is no readable file, which its import reports.
+    return source;
+  }
 }
 
 /**
  * Runs in the worker as text, so it can use nothing else of this module.
  * @param load imports a module that first calls the global function `kvorum.workerLoaded`, and then runs the worker's
  */
-export async function loadOnDeno({ kind, url }: WorkerModule, load: () => Promise<unknown>): Promise<void> {
+export async function loadOnDeno({ kind, url, fileSource }: WorkerModule, load: () => Promise<unknown>): Promise<void> {
   const scope = Object(globalThis);
   const modules = process.getBuiltinModule("node:module");
   const { fetch, setTimeout } = globalThis;
+  const { setImmediate } = process.getBuiltinModule("node:timers");
 
   const holdMessages = (): void => {
     const held: MessageEvent[] = [];
+    let released: MessageEvent | undefined;
     const hold = (event: MessageEvent): void => {
-      event.stopImmediatePropagation();
-      held.push(event);
-    };
-    const release = (): void => {
-      scope.removeEventListener("message", hold);
-      for (const { data, ports } of held.splice(0)) {
-        scope.dispatchEvent(new MessageEvent("message", { data, ports: [...ports] }));
+      if (event !== released) {
+        event.stopImmediatePropagation();
+        held.push(event);
       }
+    };
+    // One per task, so that the microtasks of a handler run before the next message. Later messages queue behind the held ones.
+    const release = (): void => {
+      const next = held.shift();
+      if (next === undefined) {
+        scope.removeEventListener("message", hold);
+        return;
+      }
+      setImmediate(release);
+      released = new MessageEvent("message", { data: next.data, ports: [...next.ports] });
+      scope.dispatchEvent(released);
     };
     scope.addEventListener("message", hold);
     scope[Symbol.for("kvorum.workerLoaded")] = () => setTimeout(release);
@@ -48,21 +77,26 @@ export async function loadOnDeno({ kind, url }: WorkerModule, load: () => Promis
     const path = process.getBuiltinModule("node:url").fileURLToPath(url);
     process.argv[1] = path;
     const apply = (real: () => unknown, self: unknown, [request, parent, isMain]: unknown[]): unknown =>
-      Reflect.apply(real, self, [request, parent, isMain || request === path]);
+      Reflect.apply(real, self, request === path ? [request, null, true] : [request, parent, isMain]);
     Reflect.set(modules, "_load", new Proxy(Reflect.get(modules, "_load"), { apply }));
   };
   const restoreImportMetaMain = async (): Promise<void> => {
     // The import reports a module that cannot be read.
-    const response = /^(?:file|data|blob):/.test(url) ? await fetch(url).catch(() => undefined) : undefined;
-    const source = (await response?.text()) ?? "";
-    if (!source.includes("import.meta.main")) {
+    const response = /^(?:data|blob):/.test(url) ? await fetch(url).catch(() => undefined) : undefined;
+    const source = fileSource ?? (await response?.text()) ?? "";
+    // Any use but the access to another property, such as `const { main } = import.meta`.
+    if (!/\bimport\.meta\b(?!\??\.(?!main\b))/.test(source)) {
       return;
     }
     const suffix = /\.[cm]?([jt]sx?)$/.exec(new URL(url).pathname)?.[1] ?? "js";
     const typeOfFile = `text/${{ js: "javascript", ts: "typescript" }[suffix] ?? suffix}`;
     const type = url.startsWith("file:") ? typeOfFile : response?.headers.get("content-type");
-    // The replacement has the same length, so that columns stay right.
-    const rewritten = `data:${type},${encodeURIComponent(source.replaceAll("import.meta.main", "true".padEnd(16)))}`;
+    // It adds no line, and leaves the comments before the code, which may be pragmas.
+    const flagged = source.replace(
+      /^\uFEFF?(?:#!.*\r?\n)?(?:\s|\/\/.*[\r\n]|\/\*[\s\S]*?\*\/)*/,
+      "$&import.meta.main = true;",
+    );
+    const rewritten = `data:${type},${encodeURIComponent(flagged)}`;
     const hook = modules.registerHooks?.({
       load(loaded, context, next) {
         if (loaded !== url) {
