@@ -77,6 +77,33 @@ test("each message has the reason for which it waits", async () => {
   expect(rowsOf(report)).toEqual(["app.ts:7 awaits_retry 4", "app.ts:8 not_delivered 4", "app.ts:9 unfinished 4"]);
 });
 
+test("a handler that exceeds the time limit has failed once, and awaits no retry", async () => {
+  const app = `const kv = await Deno.openKv(); kv.listenQueue(() => new Promise((end) => setTimeout(end, 45_000)));
+    export const send = () => kv.enqueue("slow");`;
+  const load = script(`${calling("send")}, ${bounds('metric: "function.failed", equals: 4')}`);
+  const { report } = await run({ "app.ts": app, "load.ts": load });
+  expect([rowsOf(report), verdictsOf(report)]).toEqual([["app.ts:2 timed_out 4"], ["passed"]]);
+  expect(report.warnings).toContainEqual(expect.stringContaining("had not returned within the time limit"));
+});
+
+test.for([
+  ["a job's next message does not count", "poll", "app.ts:2 recurring 4", 0],
+  ["the first message of a handler's line counts", "follow", "app.ts:3 not_due 4", 1],
+  ["a message counts if only later ones of its line were handled", "reversed", "app.ts:4 not_due 1", 1],
+  ["an operation's message counts, although its line was handled", "direct", "app.ts:4 not_due 4", 1],
+] as const)("for a bound, %s", async ([, name, row, code]) => {
+  const app = `const kv = await Deno.openKv(); let sent = 0;
+    const handlers = { poll: () => kv.enqueue("poll", { delay: 10_000 }),
+      follow: () => kv.enqueue("none", { delay: 3_600_000 }), reversed: () => send(sent++ === 0 ? 3_600_000 : 0) };
+    const send = (delay) => kv.enqueue("none", { delay });
+    kv.listenQueue(async (kind) => void (await handlers[kind]?.()));
+    export const [poll, follow, reversed] = Object.keys(handlers).map((kind) => () => kv.enqueue(kind));
+    export const direct = async () => { await send(0); await send(3_600_000); };`;
+  const load = script(`${calling(name)}, ${bounds(NONE_FAILED)}`, "({ until }) => until(15_000)");
+  const { report, exitCode } = await run({ "app.ts": app, "load.ts": load }, "--strict");
+  expect([rowsOf(report), exitCode]).toEqual([[row], code]);
+});
+
 test("a bound ignores what a teardown or a timer enqueues after the load", async () => {
   const app = `${APP}
     let isArmed = false;

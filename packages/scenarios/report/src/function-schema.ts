@@ -96,7 +96,15 @@ export const waitingMessagesSchema = z
   .strictObject({
     /** `file:line`; null if the call's stack has none. */
     place: z.string().nullable(),
-    reason: z.enum(["not_due", "not_delivered", "unfinished", "awaits_retry", "enqueued_late"]),
+    reason: z.enum([
+      "not_due",
+      "not_delivered",
+      "unfinished",
+      "timed_out",
+      "awaits_retry",
+      "enqueued_late",
+      "recurring",
+    ]),
     count: countOf,
     /** From the end of the run until the last of them was due; null unless the reason is `not_due`. */
     dueInMs: ms.nullable(),

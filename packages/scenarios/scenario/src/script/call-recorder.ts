@@ -40,6 +40,7 @@ export class CallRecorder implements CallSink {
   readonly #options: CallRecorderOptions;
   /** The backoff schedules of the messages that differ from the default, by the job's id. A delivery does not include its schedule. */
   readonly #backoffs = new Map<string, readonly number[]>();
+  readonly #handlerTasks = new WeakSet<Task>();
 
   constructor(options: CallRecorderOptions) {
     this.#options = options;
@@ -94,7 +95,10 @@ export class CallRecorder implements CallSink {
         const id = messageIdOf(client, versionstampToHex(versionstamp), position);
         const backoffMs = (): readonly number[] => this.#backoffs.get(id) ?? QUEUE_BACKOFF_MS_DEFAULT;
         const { region, owner } = client;
-        return jobs.run({ name: QUEUE_HANDLER, region, id, backoffMs, owner, onResult: messages.started(id) }, handle);
+        return jobs.run({ name: QUEUE_HANDLER, region, id, backoffMs, owner, onResult: messages.started(id) }, () => {
+          this.#handlerTasks.add(mustExist(scriptContext.getStore(), "the context of a queue handler").task);
+          return handle();
+        });
       },
     };
   }
@@ -113,7 +117,8 @@ export class CallRecorder implements CallSink {
     // The due times are on the client's wall clock, which may have any offset.
     const offsetMs = clock.nowMs() - mustExist(operation.timesFromMs, "the client's time in a commit with messages");
     const place = call.frames()[0] ?? capturePlace()();
-    const isBackground = scriptContext.getStore()?.task.isApplication === true;
+    const task = scriptContext.getStore()?.task;
+    const isFromHandler = task !== undefined && this.#handlerTasks.has(task);
     return async () => {
       const outcome = await send();
       if (outcome.kind !== "committed") {
@@ -130,7 +135,8 @@ export class CallRecorder implements CallSink {
           place,
           dueAtMs: deliverAtMs + offsetMs,
           attemptsMax: backoffMs.length + 1,
-          isBackground,
+          isBackground: task?.isApplication === true,
+          isFromHandler,
         });
       }
       return outcome;

@@ -22,6 +22,9 @@ export interface JobRunnerOptions {
   readonly primaryRegion: () => Region;
 }
 
+/** An attempt is overdue, which counts as a failure, if the run ends while it has exceeded its time limit. */
+export type AttemptResult = "succeeded" | "failed" | "overdue";
+
 export interface Job {
   /** Of its row. */
   readonly name: string;
@@ -33,7 +36,7 @@ export interface Job {
   /** Gets the calls, a failed assertion, and what the job throws outside its own promise. */
   readonly owner: Task;
   /** Gets the result of this attempt, unless the end of the run cuts it off. */
-  readonly onResult?: (hasSucceeded: boolean) => void;
+  readonly onResult?: (result: AttemptResult) => void;
 }
 
 interface Attempt extends Pick<Job, "onResult"> {
@@ -163,8 +166,9 @@ export class JobRunner {
     previous?.record.remove(previous.operation);
     this.#running.delete(attempt);
     this.#failed.delete(id);
-    attempt.operation.end(nowMs, exception === null ? "succeeded" : "failed");
-    attempt.onResult?.(exception === null);
+    const outcome = exception === null ? "succeeded" : "failed";
+    attempt.operation.end(nowMs, outcome);
+    attempt.onResult?.(exception?.kind === "overdue" ? "overdue" : outcome);
     if (exception !== null) {
       this.#failed.set(id, {
         ...attempt,
