@@ -26,6 +26,9 @@ const NOTES = `import { poll } from "./vendor/example.com/library.js";
   clearInterval(setInterval(() => {}, 1_000));
   setInterval(() => {}, 1_000)[Symbol.dispose]();`;
 
+const ADVICE =
+  "If the test needs its ticks, start it after routeOpenKv() in each test: call setInterval there, or import its module there with a new query, such as ?test=2. Otherwise ignore this warning";
+
 const guide = readFileSync(join(REPOSITORY_DIRECTORY, "docs", "guides", "test-your-application.md"), "utf8");
 const GUIDES_IMPORT = /^const importNotes = .*/m.exec(guide)?.[0];
 
@@ -52,9 +55,17 @@ describe.for(RUNNERS)("%s", ([, importTest, command]) => {
     symlinkSync(VITEST, join(project.directory, "node_modules", "vitest"));
     const { stdout, stderr, exitCode } = await project.run([...command, "notes.test.ts"]);
     expect(exitCode, stdout + stderr).toBe(0);
-    const lines = (stdout + stderr).matchAll(/^(?:# )?(?:= (\d+)|kvorum: (\S+): .*?(real time|canceled|$))/gm);
-    return [...lines].map(([, ticks, place, cause]) => ticks ?? `${place} ${cause}`);
+    const lines = (stdout + stderr).matchAll(/^(?:# )?(?:= (\d+)|kvorum: (\S+): .*?(real time|canceled|$)(.*))/gm);
+    return [...lines].map(([, ticks, place, cause, advice]) => {
+      expect(advice ?? ADVICE).toContain(ADVICE);
+      return ticks ?? `${place} ${cause}`;
+    });
   }
+
+  test("the advice also fits the test file's own interval", async () => {
+    const observed = await observe("setInterval(() => {}, 5_000).unref();", [["{ ticks: 0 }", 1]]);
+    expect(observed).toEqual(["notes.test.ts:1 real time", "0"]);
+  });
 
   test("the guide's import ticks in every test", async () => {
     const load = "await importNotes()";

@@ -21,8 +21,10 @@ interface StrandedInterval extends Interval {
 
 type Boundary = (...values: never[]) => unknown;
 
+/** The interval may be the test file's own, such as a progress indicator, and only the user knows whether the test depends on it. */
 const REMEDY =
-  "Start it after routeOpenKv() in each test, for example by importing its module there with a new query, such as ?test=2.";
+  "If the test needs its ticks, start it after routeOpenKv() in each test: call setInterval there, or import its module there with a " +
+  "new query, such as ?test=2. Otherwise ignore this warning, or clear the interval.";
 
 /** By the timer's id. They outlive a test, as a module does. */
 const stranded = new Map<number, StrandedInterval>();
