@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { SummaryReporter } from "./test/support/reporter.ts";
-import { QUICK_FILES, QUICK_OUTSIDE_PACKAGES, SLOW_PROCESSES, SLOW_SIMULATED } from "./test/support/test-files.ts";
+import { HEAVY_FILES, QUICK_FILES, QUICK_OUTSIDE_PACKAGES, SLOW_PROCESSES } from "./test/support/test-files.ts";
 
 /** For CPU-bound tests, allowing for two workers and other load on a shared machine. */
 const quickTestTimeoutMs = 60_000;
@@ -62,7 +62,7 @@ function onBuiltPackage(
       name,
       ...nativeModules,
       include: [`test/*/${name}/**/*.test.ts`],
-      exclude: ["**/node_modules", SLOW_SIMULATED],
+      exclude: ["**/node_modules", HEAVY_FILES],
       globalSetup: "test/support/build-kvorum.ts",
       env: { KVORUM_PROGRAM: join(import.meta.dirname, "packages", "kvorum", "dist", "kvorum.js") },
       testTimeout: processTestTimeoutMs,
@@ -94,9 +94,9 @@ export default defineConfig({
       },
       {
         test: {
-          name: "simulation",
+          name: "heavy",
           ...nativeModules,
-          include: [SLOW_SIMULATED],
+          include: [HEAVY_FILES],
           exclude: ["**/node_modules", "test/*/simulated/**"],
           ...onVirtualTime,
           hookTimeout: processTestTimeoutMs,
@@ -107,14 +107,13 @@ export default defineConfig({
         include: ["test/**/*.test.ts", SLOW_PROCESSES],
         exclude: [
           ...QUICK_OUTSIDE_PACKAGES,
-          SLOW_SIMULATED,
+          HEAVY_FILES,
           "test/*/{docker,simulated,chaos,processes,distance,browser,package,hosts,kubernetes,windows,arm,frameworks,releases}/**",
         ],
         ...sharedModules,
         ...processWorkers,
       }),
-      onBuiltPackage("long", {
-        include: ["test/*/processes/**/*.test.ts"],
+      onBuiltPackage("processes", {
         ...sharedModules,
         ...processWorkers,
         testTimeout: longTestTimeoutMs,

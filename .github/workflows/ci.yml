@@ -19,8 +19,8 @@ jobs:
       matrix:
         # test/repository/processes/ci-run.test.ts checks that these are all the stages of .ci/run.
         include:
-          - job: simulations
-            stages: npm-test types unused-code simulation
+          - job: computation
+            stages: npm-test types unused-code heavy
             nightly: ""
           - job: processes
             stages: processes browser chaos

@@ -1,5 +1,5 @@
 // Over real TCP too, a replica that is behind uses the link for new data. The rates are low enough for a busy machine's processes to
-// leave the relay as the limit; test/replication/replica/link-use.simulation.test.ts covers faster links on virtual time.
+// leave the relay as the limit; test/replication/replica/link-use.heavy.test.ts covers faster links on virtual time.
 import { parseRegion } from "@kvorum/base";
 import { monotonicNowMs } from "@kvorum/transport";
 import { expect, test } from "vitest";

@@ -25,7 +25,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
         replace: 'if (role.kind === "voter") {',
       },
     ],
-    killedBy: { test: "test/replication/faults/region-lost-while-moving.simulation.test.ts" },
+    killedBy: { test: "test/replication/faults/region-lost-while-moving.heavy.test.ts" },
   },
   {
     name: "late-answer-obeyed",
@@ -47,7 +47,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
         replace: "if (hardState.term === 0) {",
       },
     ],
-    killedBy: { test: "test/replication/faults/late-rejoin-loses-a-write.simulation.test.ts" },
+    killedBy: { test: "test/replication/faults/late-rejoin-loses-a-write.heavy.test.ts" },
   },
   {
     name: "former-life-acknowledges",
@@ -77,7 +77,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
         replace: "if (proposed === undefined) {\n      return { acknowledged: 0",
       },
     ],
-    killedBy: { test: "test/replication/faults/response-for-another-commit.simulation.test.ts" },
+    killedBy: { test: "test/replication/faults/response-for-another-commit.heavy.test.ts" },
   },
   {
     name: "digests-across-epochs",
@@ -89,7 +89,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
         replace: "ages.reset();",
       },
     ],
-    killedBy: { test: "test/replication/faults/false-divergence-alarm.simulation.test.ts" },
+    killedBy: { test: "test/replication/faults/false-divergence-alarm.heavy.test.ts" },
   },
   {
     name: "branch-under-new-epoch",
@@ -101,7 +101,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
         replace: "const forkIndex = forkIndexOf(lineage, { lineage: former.lineage, lastIndex: createLogIndex(0) });",
       },
     ],
-    killedBy: { test: "test/replication/faults/new-epoch-on-abandoned-history.simulation.test.ts" },
+    killedBy: { test: "test/replication/faults/new-epoch-on-abandoned-history.heavy.test.ts" },
   },
   {
     name: "branch-written-over",
@@ -114,7 +114,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
           "await branches.save(branch, entries);\n  await branches.save({ ...branch, lastIndex: afterIndex }, []);",
       },
     ],
-    killedBy: { test: "test/replication/replica/failover.simulation.test.ts" },
+    killedBy: { test: "test/replication/replica/failover.heavy.test.ts" },
   },
   {
     name: "fenced-leader-stays",
@@ -126,7 +126,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
         replace: "return this.#lease !== null && this.isLeaseNeeded && -now >=",
       },
     ],
-    killedBy: { test: "test/replication/faults/fenced-leader-yields.simulation.test.ts" },
+    killedBy: { test: "test/replication/faults/fenced-leader-yields.heavy.test.ts" },
   },
   {
     name: "rejoin-crashes-on-full-disk",
@@ -138,7 +138,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
         replace: "throw error;",
       },
     ],
-    killedBy: { test: "test/replication/faults/rejoin-on-a-full-disk.simulation.test.ts" },
+    killedBy: { test: "test/replication/faults/rejoin-on-a-full-disk.heavy.test.ts" },
   },
   {
     name: "start-crashes-on-full-disk",
@@ -164,6 +164,6 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
       },
       { file: "packages/core/replica/src/roles/roles.ts", find: " || this.#mustApplyBefore(change)", replace: "" },
     ],
-    killedBy: { test: "test/replication/replica/delayed-region.simulation.test.ts" },
+    killedBy: { test: "test/replication/replica/delayed-region.heavy.test.ts" },
   },
 ];

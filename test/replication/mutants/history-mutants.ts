@@ -1,7 +1,7 @@
 // Faults that left two leaders, or mixed two histories.
 import type { Mutant } from "./mutant.ts";
 
-const OPERATOR_IS_WRONG = { test: "test/replication/faults/operator-is-wrong.simulation.test.ts" };
+const OPERATOR_IS_WRONG = { test: "test/replication/faults/operator-is-wrong.heavy.test.ts" };
 
 export const HISTORY_MUTANTS: readonly Mutant[] = [
   {
@@ -86,7 +86,7 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
         replace: ".every(() => true)",
       },
     ],
-    killedBy: { test: "test/replication/faults/two-voters-lose-their-disks.simulation.test.ts" },
+    killedBy: { test: "test/replication/faults/two-voters-lose-their-disks.heavy.test.ts" },
   },
   {
     name: "removed-member-counts",
@@ -98,6 +98,6 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
         replace: "const members = this.#peers;",
       },
     ],
-    killedBy: { test: "test/replication/faults/log-decides-members.simulation.test.ts" },
+    killedBy: { test: "test/replication/faults/log-decides-members.heavy.test.ts" },
   },
 ];

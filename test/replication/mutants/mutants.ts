@@ -98,7 +98,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "configuration: cluster.configuration,",
       },
     ],
-    killedBy: { test: "test/replication/faults/stale-membership.simulation.test.ts" },
+    killedBy: { test: "test/replication/faults/stale-membership.heavy.test.ts" },
   },
   {
     name: "compacted-past-checkpoint",
@@ -183,7 +183,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "true",
       },
     ],
-    killedBy: { test: "test/replication/replica/wall-clocks.simulation.test.ts" },
+    killedBy: { test: "test/replication/replica/wall-clocks.heavy.test.ts" },
   },
   {
     name: "half-applied",
@@ -233,7 +233,7 @@ export const MUTANTS: readonly Mutant[] = [
           "await branches.save({ ...branch, firstIndex: createLogIndex(forkIndex + 1), lastIndex: forkIndex, commitIndex: forkIndex }, []);",
       },
     ],
-    killedBy: { test: "test/replication/replica/failover.simulation.test.ts" },
+    killedBy: { test: "test/replication/replica/failover.heavy.test.ts" },
   },
   {
     name: "lost-bookmark-accepted",
@@ -245,7 +245,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "if (!check.ok && bookmark.index < 0) {",
       },
     ],
-    killedBy: { test: "packages/core/replica/src/requests/router.simulation.test.ts" },
+    killedBy: { test: "packages/core/replica/src/requests/router.test.ts" },
   },
   {
     name: "expiry-by-own-clock",

@@ -84,6 +84,6 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
         replace: "0",
       },
     ],
-    killedBy: { test: "test/replication/replica/recovery.simulation.test.ts" },
+    killedBy: { test: "test/replication/replica/recovery.heavy.test.ts" },
   },
 ];

@@ -24,7 +24,7 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
           "this.#parts.gracefulShutdown.endIfDrained(); if (this.#parts.shipping.wakeAtMs <= now) this.#requestIteration();",
       },
     ],
-    killedBy: { test: "test/replication/faults/snapshot-source-stops.simulation.test.ts" },
+    killedBy: { test: "test/replication/faults/snapshot-source-stops.heavy.test.ts" },
   },
   {
     name: "remote-voter-never-promises",
@@ -44,7 +44,7 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
         replace: "",
       },
     ],
-    killedBy: { test: "test/replication/faults/primary-declared-down-returns.simulation.test.ts" },
+    killedBy: { test: "test/replication/faults/primary-declared-down-returns.heavy.test.ts" },
   },
   {
     name: "wiped-disk-certifies",
@@ -62,7 +62,7 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
         replace: "return true;",
       },
     ],
-    killedBy: { test: "test/replication/faults/stale-membership.simulation.test.ts" },
+    killedBy: { test: "test/replication/faults/stale-membership.heavy.test.ts" },
   },
   {
     name: "wiped-region-bootstraps",
@@ -74,7 +74,7 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
         replace: "false",
       },
     ],
-    killedBy: { test: "test/replication/faults/stale-membership.simulation.test.ts" },
+    killedBy: { test: "test/replication/faults/stale-membership.heavy.test.ts" },
   },
   {
     name: "removal-compacted-away",
@@ -86,7 +86,7 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
         replace: 'purpose !== "announcement"',
       },
     ],
-    killedBy: { test: "test/replication/faults/stale-membership.simulation.test.ts" },
+    killedBy: { test: "test/replication/faults/stale-membership.heavy.test.ts" },
   },
   {
     name: "compacted-branch-fails",
@@ -98,7 +98,7 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
         replace: "firstIndex: createLogIndex(forkIndex + 1),",
       },
     ],
-    killedBy: { test: "test/replication/faults/stale-membership.simulation.test.ts" },
+    killedBy: { test: "test/replication/faults/stale-membership.heavy.test.ts" },
   },
   {
     name: "claim-ends-later-epoch",

@@ -17,7 +17,7 @@ case "$*" in *test*) echo "$((2 - failed)) passed, $failed failed" ;; esac
 exit $failed`;
 
 const PREPARATION = ["build", "set-up", "system-packages"];
-const SUITES = "npm-test simulation processes browser chaos hosts kubernetes frameworks containers package".split(" ");
+const SUITES = "npm-test heavy processes browser chaos hosts kubernetes frameworks containers package".split(" ");
 const USUAL = [...SUITES, "types", "unused-code"];
 const ONLY_FULL = ["arm", "demo", "distance", "releases"];
 
@@ -71,19 +71,19 @@ test.for([...USUAL, ...ONLY_FULL])(".ci/run %s: runs that stage, and prepares wh
 
 test.for([
   { words: [], failing: "test:browser", last: "19 passed, 1 failed" },
-  { words: [], failing: "--project simulation", last: "19 passed, 1 failed" },
+  { words: [], failing: "--project heavy", last: "19 passed, 1 failed" },
   { words: [], failing: "build", last: "20 passed, 1 failed" },
   { words: ["chaos", "--full", "package"], failing: "chaos", last: "3 passed, 1 failed" },
 ])(".ci/run $words: fails if $failing does", async ({ words, failing, last }, context) => {
   expect(await run(context, words, failing)).toMatchObject({ exitCode: 1, last });
 });
 
-test.for(["simulations", "--ful", "", "chaos hosts"])(
+test.for(["heavier", "--ful", "", "chaos hosts"])(
   ".ci/run: refuses %j before it runs anything",
   async (word, context) => {
     const { exitCode, stderr, calls } = await run(context, ["chaos", word]);
     expect([exitCode, calls.includes("npm")]).toEqual([2, false]);
-    expect(stderr).toContain("simulation processes");
+    expect(stderr).toContain("heavy processes");
   },
 );
 

@@ -50,7 +50,7 @@ test("files: each says in its first line what it is", () => {
 test("files: names are kebab-case", () => {
   const odd = sources.filter(
     ({ path }) =>
-      !/^[a-z0-9-]+(?:\.(?:property|bench|worker|d))?(?:(?:\.slow|\.simulation)?\.test)?\.(?:tsx?|mjs)$/.test(
+      !/^[a-z0-9-]+(?:\.(?:property|bench|worker|d))?(?:(?:\.slow|\.heavy)?\.test)?\.(?:tsx?|mjs)$/.test(
         path.split("/").at(-1) ?? "",
       ),
   );

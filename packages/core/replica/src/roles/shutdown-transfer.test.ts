@@ -1,5 +1,5 @@
 // Tests the leadership transfer policy against a stub role. End-to-end tests are in
-// test/replication/replica/graceful-shutdown.simulation.test.ts.
+// test/replication/replica/graceful-shutdown.heavy.test.ts.
 import {
   addMs,
   createInstantMs,

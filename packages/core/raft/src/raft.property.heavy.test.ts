@@ -1,6 +1,6 @@
 // Random schedules over three and five voters, and over six datacenters of which some vote, checked after every step.
 // A failure prints its seed; to replay only that seed:
-//   KVORUM_SEED=<seed> npx vitest run packages/core/raft/src/raft.property.simulation.test.ts
+//   KVORUM_SEED=<seed> npx vitest run packages/core/raft/src/raft.property.heavy.test.ts
 import { expect, test } from "vitest";
 import { runSchedule, type ScheduleResult } from "./testing/random-schedule.ts";
 

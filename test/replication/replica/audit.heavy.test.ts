@@ -39,7 +39,7 @@ async function createAudited(prefixParts: number): Promise<AuditedCluster> {
 /** The counts per call site: [key prefix, reads, stale, read-your-writes, monotonic reads]. */
 function countsOf({ groups }: ReturnType<ReadAudit["take"]>): readonly unknown[] {
   return groups.map(({ group, reads, stale, readYourWrites, monotonicReads }) => {
-    expect(group.callSite).toMatch(/^test\/replication\/replica\/audit\.simulation\.test\.ts:\d+$/);
+    expect(group.callSite).toMatch(/^test\/replication\/replica\/audit\.heavy\.test\.ts:\d+$/);
     return [group.keyPrefix, reads, stale, readYourWrites, monotonicReads];
   });
 }
