@@ -116,6 +116,19 @@ test.for(RUNTIMES)("%s: timers work at once after a close that is not awaited", 
   expect((await runTest(runtime, program)).result).toEqual(["tick", "the next test's stub"]);
 });
 
+test.for(RUNTIMES)("%s: a last tick that sleeps does not write to the next test's cluster", async (runtime) => {
+  const program = `routeOpenKv(cluster, { virtualTime: true });
+    const kv = await Deno.openKv(), realSleep = (await import("node:timers/promises")).setTimeout;
+    setInterval(async () => { await kv.set(["a"], 1); await sleep(500); await kv.set(["a"], 2); }, 1_000);
+    const next = await createCluster("local");
+    await cluster.advance(1_000);
+    await cluster.close();
+    routeOpenKv(next);
+    await realSleep(600);
+    const result = (await kv.get(["a"])).value`;
+  expect((await runTest(runtime, program)).result).toBeNull();
+});
+
 test.for(["node --test", "deno test -A --no-check"])(
   "%s passes and exits, with a job that is cut off and one that schedules its next run",
   async (command) => {

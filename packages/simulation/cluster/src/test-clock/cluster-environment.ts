@@ -1,6 +1,7 @@
 // Hosts an application on a test cluster's time, which overtakes none of the real work that the host tracks.
 import {
   type ApplicationClock,
+  HANDLE_ROUTER,
   hostApplication,
   interceptCalls,
   type RealWork,
@@ -98,16 +99,17 @@ function restoreFetch(cluster: TestCluster, found: typeof fetch): void {
 
 /**
  * The real clock, for background work that continues during a close. A teardown may await its short sleep, but a job that schedules
- * its next run must not keep the test's process alive.
+ * its next run must not keep the test's process alive. The next routing cancels these timers, since their calls would go to its cluster.
  */
 function createClosingClock(): ApplicationClock {
-  const { setTimeout, setInterval } = globalThis;
+  const { setTimeout, setInterval, clearTimeout } = globalThis;
   const start: ApplicationClock["timers"]["start"] = (kind, callback, delayMs) => {
     const fire = (): void => {
       expectRefusedCalls();
       callback();
     };
     const timer = (kind === "interval" ? setInterval : setTimeout)(fire, delayMs);
+    void HANDLE_ROUTER.changed.then(() => clearTimeout(timer));
     // It is a number in jsdom, and in earlier versions of Deno.
     realTime.setTimeout(() => timer.unref?.(), CLOSE_WAIT_MAX.realMs).unref();
     return timer;
