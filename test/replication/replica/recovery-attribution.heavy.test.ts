@@ -31,7 +31,12 @@ async function run(replicationDelayMs: number, fields: object, links: readonly o
     report.regions.find(({ region }) => region === INDIA)?.replicationLagMs?.max ?? undefined,
     "lag",
   );
-  return { first: mustExist(own[0], "a recovery"), peakLagMs: Math.max(...own.map((it) => it.peakLagMs)), slowestMs };
+  return {
+    first: mustExist(own[0], "a recovery"),
+    last: mustExist(own.at(-1), "a recovery"),
+    peakLagMs: Math.max(...own.map((it) => it.peakLagMs)),
+    slowestMs,
+  };
 }
 
 describe.for([0, 2_000])("with a delay of %i ms", (delayMs) => {
@@ -102,4 +107,18 @@ test("recovery: includes the lag of a replica that looks for the new leader", as
   const { first, slowestMs } = await run(0, { ...STEADY, timeline });
   expect(slowestMs).toBeGreaterThan(200);
   expect(first.peakLagMs).toBeGreaterThan(slowestMs - 50);
+});
+
+test.for([
+  { kind: "slow-disk", target: EUROPE, flushMs: 20 },
+  { kind: "kill", target: "ie-1" },
+])("recovery: includes the search for the new leader during a longer $kind elsewhere", async (fault) => {
+  const timeline = [
+    { at: "2s", for: "10s", fault },
+    { at: "4s", fault: { kind: "restart", target: "leader" } },
+  ];
+  const { last, slowestMs } = await run(0, { ...STEADY, timeline });
+  expect(slowestMs).toBeGreaterThan(200);
+  expect(last.peakLagMs).toBeGreaterThan(slowestMs - 50);
+  expect(last.catchUpMs).toBeGreaterThan(100);
 });
