@@ -10,9 +10,10 @@ import { expect, test, vi } from "vitest";
 import { checkOutRelease, isInHistory } from "../../support/check-out-release.ts";
 import { NodeProcess } from "../../support/node-process.ts";
 
-/** The last three releases, one whose log lacks the lease, one whose log lacks the regions, and one that does not negotiate the peer protocol. */
+/** The last four releases, one whose log lacks the lease, one whose log lacks the regions, and one that does not negotiate the peer protocol. */
 const RELEASES = [
-  { commit: "797c451", protocolVersion: 6, options: {} },
+  { commit: "be0c5b9", protocolVersion: 6, options: {} },
+  { commit: "797c451", protocolVersion: 6, options: { tags: ["full"] } },
   { commit: "09c7feb", protocolVersion: 5, options: { tags: ["full"] } },
   { commit: "51b9769", protocolVersion: 5, options: { tags: ["full"] } },
   { commit: "3c95083", protocolVersion: 4, options: { tags: ["full"] } },
