@@ -1,7 +1,7 @@
 // A test is warned of an application's interval that does not tick during its wait, under each test runner.
 import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { REPOSITORY_DIRECTORY } from "../../repository/tidy/source-files.ts";
 import { Project } from "./project.ts";
 
@@ -32,7 +32,7 @@ const ADVICE =
 const guide = readFileSync(join(REPOSITORY_DIRECTORY, "docs", "guides", "test-your-application.md"), "utf8");
 const GUIDES_IMPORT = /^const importNotes = .*/m.exec(guide)?.[0];
 
-describe.for(RUNNERS)("%s", ([, importTest, command]) => {
+for (const [runner, importTest, command] of RUNNERS) {
   /** Each test runs `load`, and waits for its number of days. @returns the ticks and the warnings of each */
   async function observe(imports: string, tests: readonly (readonly [load: string, days: number])[]) {
     const bodies = tests.map(
@@ -62,12 +62,12 @@ describe.for(RUNNERS)("%s", ([, importTest, command]) => {
     });
   }
 
-  test("the advice also fits the test file's own interval", async () => {
+  test(`${runner}: the advice also fits the test file's own interval`, async () => {
     const observed = await observe("setInterval(() => {}, 5_000).unref();", [["{ ticks: 0 }", 1]]);
     expect(observed).toEqual(["notes.test.ts:1 real time", "0"]);
   });
 
-  test("the guide's import ticks in every test", async () => {
+  test(`${runner}: the guide's import ticks in every test`, async () => {
     const load = "await importNotes()";
     expect(
       await observe(`${GUIDES_IMPORT}`, [
@@ -77,7 +77,7 @@ describe.for(RUNNERS)("%s", ([, importTest, command]) => {
     ).toEqual(["3", "3"]);
   });
 
-  test("a static import is warned of, if the wait passes a tick and the interval is not cleared", async () => {
+  test(`${runner}: a static import is warned of, if the wait passes a tick and the interval is not cleared`, async () => {
     const observed = await observe('import * as notes from "./notes.ts";', [
       ["notes", 0.5],
       ["notes", 1],
@@ -86,7 +86,7 @@ describe.for(RUNNERS)("%s", ([, importTest, command]) => {
     expect(observed).toEqual(["0", "notes.ts:4 real time", "0", "0"]);
   });
 
-  test("a second test is warned of the module's interval, and not of one that the first test started", async () => {
+  test(`${runner}: a second test is warned of the module's interval, and not of one that the first test started`, async () => {
     const load = 'await import("./notes.ts")';
     const observed = await observe("", [
       [`${load}; app.startJob(); await 0; setInterval(() => {}, 3_600_000)`, 3],
@@ -95,4 +95,4 @@ describe.for(RUNNERS)("%s", ([, importTest, command]) => {
     ]);
     expect(observed).toEqual(["3", "notes.ts:4 canceled", "0", "0"]);
   });
-});
+}

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import type { Report } from "@kvorum/scenario";
-import { describe, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { REPOSITORY_DIRECTORY } from "../../repository/tidy/source-files.ts";
 import { DevSession } from "../../support/dev-session.ts";
 import { PROGRAM, Project, RUNTIMES, type Runtime } from "./project.ts";
@@ -59,8 +59,8 @@ const AWAITED_WORK = {
   fetch: "fetch(process.env.MOCK, { signal: AbortSignal.timeout(5) }).then((it) => it.json())",
 };
 
-describe.for(RUNTIMES)("on %s", (runtime) => {
-  test("computation, files and fetch take no virtual time", async () => {
+for (const runtime of RUNTIMES) {
+  test(`on ${runtime}: computation, files and fetch take no virtual time`, async () => {
     const names = Object.keys(AWAITED_WORK);
     using project = projectOn(runtime, {
       "later.ts":
@@ -92,7 +92,7 @@ describe.for(RUNTIMES)("on %s", (runtime) => {
     expect(warnings).not.toContain("waited on real time");
   });
 
-  test("any other real wait is named with its line, and is in no latency", async () => {
+  test(`on ${runtime}: any other real wait is named with its line, and is in no latency`, async () => {
     using project = projectOn(runtime, {
       "app.ts": `import { execFile } from "node:child_process";
         const kv = await Deno.openKv();
@@ -117,7 +117,7 @@ describe.for(RUNTIMES)("on %s", (runtime) => {
     expect(JSON.stringify(report.regions)).not.toMatch(/"transactionMs":\{"count":1/);
   });
 
-  test("each region has a copy, which may write, serve, listen and schedule at its top", async () => {
+  test(`on ${runtime}: each region has a copy, which may write, serve, listen and schedule at its top`, async () => {
     using project = projectOn(runtime, {
       "memory.ts": "export const memory = { calls: 0 };",
       "counter.cjs": "exports.counter = { starts: 0 };",
@@ -157,7 +157,7 @@ describe.for(RUNTIMES)("on %s", (runtime) => {
     expect(warnings).not.toMatch(/share|real time/);
   });
 
-  test("a script that extends another script gets no warning about shared memory", async () => {
+  test(`on ${runtime}: a script that extends another script gets no warning about shared memory`, async () => {
     using project = projectOn(runtime, {
       "base.ts": script('workloads: [US, ASIA].map((region) => work("read", region, (kv) => kv.get(["a"])))'),
       "load.ts": `import { defineScenario } from "kvorum/scenario";
@@ -167,7 +167,7 @@ describe.for(RUNTIMES)("on %s", (runtime) => {
     expect(await run(project)).toMatchObject({ exitCode: 0, warnings: expect.not.stringContaining("share") });
   });
 
-  test("a plain import is shared, runs on the run's clock, and repeats with its seed", async () => {
+  test(`on ${runtime}: a plain import is shared, runs on the run's clock, and repeats with its seed`, async () => {
     using project = projectOn(runtime, {
       "app.ts": `const kv = await Deno.openKv();
         await new Promise((resolve) => setTimeout(resolve, 5));
@@ -195,7 +195,7 @@ describe.for(RUNTIMES)("on %s", (runtime) => {
     ['throw new Error("set API_KEY");', /did not start in us-east4: lib\/app\.ts:4: set API_KEY/],
     ["process.exit(0);", /app\.ts:4: the application exited with code 0/],
     ['import "missing";', /app\.ts:4: .*missing/],
-  ] as const)("a copy that does not start is named with its line: %s", async ([line, message]) => {
+  ] as const)(`on ${runtime}: a copy that does not start is named with its line: %s`, async ([line, message]) => {
     using project = projectOn(runtime, {
       "app.ts": 'import "./lib/app.ts";',
       "lib/app.ts": `interface A {\n}\nexport {};\n${line}`,
@@ -204,7 +204,7 @@ describe.for(RUNTIMES)("on %s", (runtime) => {
     const { exitCode, stderr } = await kvorum(project, "run", "load.ts", "--on", "sim");
     expect([exitCode, stderr]).toEqual([2, expect.stringMatching(message)]);
   });
-});
+}
 
 const WORKSPACE = {
   "deno.jsonc":

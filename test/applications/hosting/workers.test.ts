@@ -1,6 +1,6 @@
 // No wait on virtual time overtakes a worker, and no worker stops the clock for good: in scripts and in tests, for each kind of worker.
 import type { Report } from "@kvorum/scenario";
-import { describe, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { PROGRAM, Project, type Runtime } from "./project.ts";
 
 /** `computeMs` is real time, and longer than any tool waits for work that it does not know. */
@@ -154,27 +154,27 @@ async function runScript(project: Project): Promise<{ observed: string[]; proble
   return { observed: observedIn(stderr), problems: [...failures, ...warnings.filter((it) => /real time/.test(it))] };
 }
 
-describe.for([
+for (const [worker, runtime, kind, cases] of [
   ["node:worker_threads on Node", "node", THREADS, { ...CASES, ...PROBED_CASES }],
   ["a web worker on Deno", "deno", WEB, { ...CASES, ...PROBED_CASES }],
   ["node:worker_threads on Deno", "deno", THREADS, CASES],
-] as const)("%s", ([, runtime, kind, cases]) => {
-  test("in a script", async () => {
+] as const) {
+  test(`${worker}: in a script`, async () => {
     using project = projectOf(runtime, kind, { ...SCRIPT_CASES, ...cases });
     expect(await runScript(project)).toEqual({ observed: expectedOf({ ...SCRIPT_CASES, ...cases }), problems: [] });
   });
 
-  test("in a test, during advance()", async () => {
+  test(`${worker}: in a test, during advance()`, async () => {
     using project = projectOf(runtime, kind, cases);
     const { stderr } = await project.run([runtime, ...(runtime === "deno" ? ["run", "-A"] : []), "test.mjs"]);
     expect(observedIn(stderr), stderr).toEqual(expectedOf(cases));
   });
 
-  test("a script names a worker whose sleep a timeout has overtaken", { tags: ["full"] }, async () => {
+  test(`${worker}: a script names a worker whose sleep a timeout has overtaken`, { tags: ["full"] }, async () => {
     using project = projectOf(runtime, kind, { sleep: ['return pool[0].ask("sleep", 600_000)'] });
     expect((await runScript(project)).problems).toContainEqual(expect.stringContaining("it waited for a worker"));
   });
-});
+}
 
 test("a timeout ends an endless computation, and a script names the worker", { tags: ["full"] }, async () => {
   using project = projectOf("node", THREADS, { endless: ['return pool[0].ask("compute", 600_000)'] });

@@ -3,7 +3,7 @@ import { mustExist } from "@kvorum/base";
 import { loadScenario, type Report, runScenario } from "@kvorum/scenario";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology } from "@kvorum/wan";
-import { describe, expect, test } from "vitest";
+import { expect, test } from "vitest";
 
 const [US, EUROPE, INDIA] = ["us-east-1", "eu-west-1", "ap-south-1"];
 /** More than Mumbai's lag exceeds its delay without a fault. */
@@ -39,7 +39,7 @@ async function run(replicationDelayMs: number, fields: object, links: readonly o
   };
 }
 
-describe.for([0, 2_000])("with a delay of %i ms", (delayMs) => {
+for (const delayMs of [0, 2_000]) {
   test.for(
     Object.entries({
       "begins when it ends": { ...STEADY, timeline: [inEurope(CUT_EUROPE), { at: "5s", ...KILL_INDIA }] },
@@ -68,14 +68,14 @@ describe.for([0, 2_000])("with a delay of %i ms", (delayMs) => {
         timeline: [inEurope(CUT_EUROPE), { at: "4s", ...CUT_INDIA }],
       },
     }),
-  )("recovery: leaves its lag to another fault that %s", async ([, fields]) => {
+  )(`delay of ${delayMs} ms: recovery: leaves its lag to another fault that %s`, async ([, fields]) => {
     const { first, peakLagMs, slowestMs } = await run(delayMs, fields);
     expect(first).toMatchObject({ catchUpMs: 0, fellBehind: false });
     expect(first.peakLagMs).toBeLessThan(delayMs + NORMAL_MS);
     expect(peakLagMs).toBeGreaterThan(Math.max(5_000, slowestMs - 50));
   });
 
-  test("recovery: leaves out a slow upload that begins long after the fault", async () => {
+  test(`delay of ${delayMs} ms: recovery: leaves out a slow upload that begins long after the fault`, async () => {
     const fields = {
       phases: [
         { name: "busy", duration: "5s" },
@@ -93,14 +93,14 @@ describe.for([0, 2_000])("with a delay of %i ms", (delayMs) => {
     expect(first.catchUpMs).toBeLessThan(3_000);
   });
 
-  test("recovery: keeps the lag of a slow link, although the next fault begins at once", async () => {
+  test(`delay of ${delayMs} ms: recovery: keeps the lag of a slow link, although the next fault begins at once`, async () => {
     const slowLink = { at: "4s", for: "1500ms", fault: { kind: "slow-link", a: US, b: INDIA, rttMs: 10_000 } };
     const timeline = [slowLink, { at: "5500ms", for: "3s", fault: CUT_EUROPE }];
     const { first, slowestMs } = await run(delayMs, { ...STEADY, timeline });
     expect(slowestMs).toBeGreaterThan(3_000);
     expect(first.peakLagMs).toBeGreaterThan(slowestMs - 50);
   });
-});
+}
 
 test("recovery: includes the lag of a replica that looks for the new leader", async () => {
   const timeline = [{ at: "4s", fault: { kind: "restart", target: "leader" } }];

@@ -80,7 +80,7 @@ test("files: a TODO names the condition that ends it", () => {
 
 test("tests: flat, and none is permanently skipped or focused", () => {
   const wrong = findings(tests, ({ text }) =>
-    [...codeOf(text).matchAll(/(?:^|[^.\w])(?:describe\(|(?:test|it)\.(?:only|todo|skip)\()/g)].map(([use]) =>
+    [...codeOf(text).matchAll(/(?:^|[^.\w])(?:describe[(.]|(?:test|it)\.(?:only|todo|skip)\()/g)].map(([use]) =>
       use.trim(),
     ),
   );
