@@ -1,8 +1,8 @@
 // Which test files `npm test` runs.
 
-export const QUICK_OUTSIDE_PACKAGES = ["test/*/{archive,routing,replica,faults,tidy,mutants}/**/*.test.ts"];
+export const QUICK_OUTSIDE_PACKAGES = ["test/*/{routing,replica,faults,tidy,mutants}/**/*.test.ts"];
 
-// A file that takes over about a quarter of a second stays out of `npm test` by naming its project: `heavy` if it computes, and `slow` if it
+// test/README.md says which files belong in `npm test`. Another stays out by naming its project: `heavy` if it computes, and `slow` if it
 // waits for processes or disks. A result that depends on real time needs `slow`: .ci/run gives `heavy` only spare CPU time.
 // `heavy` runs the sources and needs no build. A simulation that starts the command belongs in test/AREA/simulated.
 export const HEAVY_FILES = "{packages,test}/**/*.heavy.test.ts";

@@ -1,7 +1,7 @@
 // Faults that made reports false during outages and overload.
 import type { Mutant } from "./mutant.ts";
 
-const TRUE_REPORTS = { test: "test/replication/replica/true-reports.heavy.test.ts" };
+const TRUE_REPORTS = { test: "test/replication/replica/true-reports.test.ts" };
 
 export const MEASUREMENT_MUTANTS: readonly Mutant[] = [
   {

@@ -1,4 +1,4 @@
-// Reports are true on 300 generated scenarios. The first two run in test/replication/replica/true-reports.heavy.test.ts.
+// Reports are true on 300 generated scenarios. The first two run in test/replication/replica/true-reports.test.ts.
 // @module-tag full
 import { test } from "vitest";
 import { expectFluidQueue, expectReportToBeTrue } from "../../support/generated-runs.ts";
