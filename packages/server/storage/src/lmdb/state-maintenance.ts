@@ -23,6 +23,7 @@ export class StateMaintenance {
   readonly #timer: NodeJS.Timeout;
   #freeBytesBefore = Number.POSITIVE_INFINITY;
   #retryStepsLeft = 0;
+  #lastRewrite: Promise<unknown> = Promise.resolve();
 
   constructor(options: StateMaintenanceOptions) {
     this.#options = options;
@@ -34,13 +35,16 @@ export class StateMaintenance {
     realTime.clearInterval(this.#timer);
   }
 
-  /** Resolves when a rewrite that it started has ended. Never rejects. */
+  /** Resolves when no rewrite is in flight, whichever step started it. Never rejects. */
   async step(): Promise<void> {
     try {
       this.#scrub.step();
       if (this.#isRewriteDue()) {
-        await this.#options.rewrite();
+        const rewrite = this.#options.rewrite();
+        this.#lastRewrite = Promise.allSettled([rewrite]);
+        await rewrite;
       }
+      await this.#lastRewrite;
     } catch (error) {
       if (isOutOfSpace(error)) {
         this.#retryStepsLeft = REWRITE_RETRY_STEPS;

@@ -157,6 +157,9 @@ test("state space: the disk is full while a checkpoint still fits, until a third
   await store.checkpoint();
   expect(isFull()).toBe(true);
   [...expected.keys()].filter((number) => number % 3 === 0).forEach(remove);
+  // As the store's timer would. The second step finds that the deletes have ended, and starts the rewrite.
+  void store.maintain();
+  void store.maintain();
   await during(untilRewritten());
   expect([isFull(), rows()]).toEqual([false, expected]);
 });

@@ -215,7 +215,7 @@ export class LmdbStateStore implements StateStore {
     return install;
   }
 
-  /** One step of the background work, which a timer also starts. Resolves when a rewrite that it started has ended. */
+  /** One step of the background work, which a timer also starts. Resolves when no rewrite is in flight. */
   maintain(): Promise<void> {
     return this.#maintenance.step();
   }
