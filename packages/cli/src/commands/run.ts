@@ -122,7 +122,7 @@ function contradictionOf(
   { on, seeds, cluster, topology, processes, lag, set = [] }: RunOptions,
 ): string | null {
   if (names.includes("-")) {
-    return "a scenario cannot be read from standard input: pass the name of its file";
+    return '"-" is no scenario: pass the name of its file, or /dev/stdin for YAML from a pipe';
   }
   if (cluster !== undefined && topology !== undefined) {
     return "--cluster uses the cluster's own regions: omit --topology";

@@ -27,7 +27,7 @@ test.each([
   ["Mumbai", "a region and a duration"],
   ["Mumbai=", "a region and a duration"],
   ["Mumbai=11m", "to 10m"],
-  ["Tokyo=2s", "no region"],
+  ["Tokyo=2s", 'no region "Tokyo"'],
   ["Virginia=2s", "it is the primary region"],
 ])("--lag %s is refused", (text, message) => {
   expect(() => withLags(TOPOLOGY, parse(text))).toThrow(message);

@@ -46,6 +46,20 @@ test.each([
   expect(() => apply({ [path]: value })).toThrow(hint);
 });
 
+test("applySettings: the duration of a scenario with phases is refused with the paths that work", () => {
+  const phases = ["quiet", "rush"].map((name) => ({ name, duration: "1s" }));
+  const source = {
+    input: { name: "test", phases, workloads: [workload] },
+    topology: preset("deploy"),
+    isPlayed: false,
+  };
+  const durationsMs = (path: string): readonly number[] =>
+    applySettings(source, { [path]: "5s" }, preset).scenario.phases.flatMap((it) => (it.recorded ? it.durationMs : []));
+  expect(() => durationsMs("duration")).toThrow("set phases.0.duration for the first, or phases.*.duration for each");
+  expect(durationsMs("phases.0.duration")).toEqual([5_000, 1_000]);
+  expect(durationsMs("phases.*.duration")).toEqual([5_000, 5_000]);
+});
+
 test.each([
   ["90,25, 50,25", [25, 50, 90]],
   ["fixed,poisson", ["fixed", "poisson"]],
