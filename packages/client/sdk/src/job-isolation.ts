@@ -18,6 +18,10 @@ export class JobIsolation {
     return this.#running.size > 0;
   }
 
+  isRunning(delivery: Delivery): boolean {
+    return this.#running.has(delivery);
+  }
+
   begin(): void {
     assert(!this.#isActive, "one message is isolated at a time");
     this.#isActive = true;

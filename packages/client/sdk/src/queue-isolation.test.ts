@@ -100,3 +100,40 @@ test("an isolated job stops its listener neither behind a job that hangs, nor by
   await vi.advanceTimersByTimeAsync(QUEUE_ISOLATION_MS);
   expect(workers.done.toSorted()).toEqual(["other", "waits"]);
 });
+
+test("an isolated job that throws is retried beside others, since it may depend on one", async () => {
+  let crashes = 0;
+  using workers = supervise(async (job, crash) => {
+    if (job === "order" && crashes++ < 3) {
+      crash();
+    } else if (job === "order") {
+      const repliesBefore = workers.done.length;
+      await workers.enqueue(["reply"]);
+      await work(2_000);
+      if (workers.done.length === repliesBefore) {
+        throw new Error("no reply");
+      }
+    }
+  });
+  using _ = vi.spyOn(console, "error").mockReturnValue();
+  await workers.enqueue(["order"], [1_000, 1_000]);
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect([workers.done, await workers.lost()]).toEqual([["reply", "reply", "order"], []]);
+});
+
+test("an isolation ends with its job, although an earlier job still runs", async () => {
+  let crashes = 0;
+  using workers = supervise(async (job, crash) => {
+    if (job === "isolated" && crashes++ < 3) {
+      crash();
+    }
+    await (job === "hangs" ? new Promise(() => undefined) : undefined);
+  });
+  await workers.enqueue(["isolated"]);
+  await vi.advanceTimersByTimeAsync(12_000);
+  await workers.enqueue(["hangs"]);
+  await vi.advanceTimersByTimeAsync(8_000);
+  await workers.enqueue(["other"]);
+  await vi.advanceTimersByTimeAsync(QUEUE_ISOLATION_MS);
+  expect(workers.done).toEqual(["isolated", "other"]);
+});

@@ -141,19 +141,19 @@ export class QueueListener {
     const limitMs = QUEUE_ISOLATION_MS * 2 ** (expiries - QUEUE_ISOLATION_EXPIRIES);
     this.#isolation.begin();
     this.#unstarted = [delivery];
-    await this.#untilNoJobRuns(limitMs);
+    await this.#waitWhile(() => this.#isolation.hasRunningJobs, limitMs);
     this.#unstarted = [];
     if (!this.#draining.signal.aborted) {
       void this.#deliver(delivery);
-      await this.#untilNoJobRuns(limitMs);
+      await this.#waitWhile(() => this.#isolation.isRunning(delivery), limitMs);
     }
     this.#isolation.end();
   }
 
-  async #untilNoJobRuns(limitMs: number): Promise<void> {
+  async #waitWhile(isJobRunning: () => boolean, limitMs: number): Promise<void> {
     const waiting = abortedByAny([this.#draining.signal]);
     void this.#session.pause(limitMs, waiting.signal).then(() => waiting.abort());
-    while (this.#isolation.hasRunningJobs && !waiting.signal.aborted) {
+    while (isJobRunning() && !waiting.signal.aborted) {
       await this.#isolation.nextChange(waiting.signal);
     }
     waiting.abort();

@@ -149,7 +149,8 @@ function finish(context: ApplyContext, database: Database, delivery: DeliveryId 
   if (delivery.ok) {
     removeMessage(context.writer, database.number, delivery);
   } else {
-    fail(context, database, delivery, status, "handler");
+    // The handler did not end its listener. It may have failed because it waited for a job that its isolation held back.
+    fail(context, database, delivery, { ...status, isIsolated: false }, "handler");
   }
 }
 

@@ -37,7 +37,7 @@ interface NaiveMessage {
   delivery: number;
   failures: number;
   silent: number;
-  isIsolated?: true;
+  isIsolated?: boolean;
   /** The due time while waiting; otherwise the lease expiry. */
   atMs: number;
   state: "waiting" | "leased" | "confirmed";
@@ -156,6 +156,7 @@ export class NaiveModel {
       } else if (message !== undefined && "ok" in delivery && delivery.ok) {
         database.queue.delete(message);
       } else if (message !== undefined) {
+        message.isIsolated = false;
         fail(database, message, moment);
       }
     }
