@@ -147,6 +147,19 @@ test("timeline: a failed injection is reported in its row, and the other steps c
   expect(missed).toMatchObject({ failure: expect.stringContaining("behind in europe-west3 by 1000000 entries") });
 });
 
+test("timeline: it awaits a backlog only until the run is aborted", async () => {
+  const whileRunning: boolean[] = [];
+  const { timeline } = await run(
+    [
+      { when: { event: "behind", entries: 1_000_000 }, fault: { kind: "heal" } },
+      { at: "500ms", fault: { kind: "slow-disk", target: "leader", flushMs: 1 } },
+    ],
+    { forMs: 1_000, onChange: (ran) => whileRunning.push(ran.timeline.awaitsBacklog) },
+  );
+  expect(whileRunning[0]).toBe(true);
+  expect(timeline.awaitsBacklog).toBe(false);
+});
+
 test("timeline: a fault that ends leaves other faults on the same target active", async () => {
   const ran = await run([
     { at: "0s", for: "1s", fault: { kind: "kill", target: "europe-west3" } },

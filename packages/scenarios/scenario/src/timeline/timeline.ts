@@ -225,21 +225,29 @@ export class Timeline {
     }
     const isMet = createCondition({ condition, topology: this.#options.cluster.topology, before });
     const isAboutLeader = condition.event === "leader-elected" || condition.event === "leader-lost";
-    let needed: readonly DatacenterId[] | undefined;
-    this.#backlogConditions += Number(condition.event === "behind");
-    while (!signal.aborted) {
-      const polled = await this.#statusPoller.poll(needed);
-      if (isMet(polled)) {
-        this.#backlogConditions -= Number(condition.event === "behind");
-        return true;
-      }
-      needed = isAboutLeader ? [...polled.voters, ...this.failoverTargets] : undefined;
-      await this.#clock.sleepUntil(
-        this.#clock.nowMs() + (isAboutLeader ? CONDITION_POLL_MS : this.#pollIntervalMs),
-        signal,
-      );
+    const isAboutBacklog = condition.event === "behind";
+    if (isAboutBacklog) {
+      this.#backlogConditions += 1;
     }
-    return false;
+    try {
+      let needed: readonly DatacenterId[] | undefined;
+      while (!signal.aborted) {
+        const polled = await this.#statusPoller.poll(needed);
+        if (isMet(polled)) {
+          return true;
+        }
+        needed = isAboutLeader ? [...polled.voters, ...this.failoverTargets] : undefined;
+        await this.#clock.sleepUntil(
+          this.#clock.nowMs() + (isAboutLeader ? CONDITION_POLL_MS : this.#pollIntervalMs),
+          signal,
+        );
+      }
+      return false;
+    } finally {
+      if (isAboutBacklog) {
+        this.#backlogConditions -= 1;
+      }
+    }
   }
 
   /** Sequential. A fault waits for a possible target; the rest are skipped if there is none before the step ends. */
