@@ -1,7 +1,6 @@
 // Turns a usage error into one sentence that says how to continue.
-import { shellWord } from "@kvorum/base";
+import { nearestName, shellWord } from "@kvorum/base";
 import { COMPOSE_FILE_NAME } from "@kvorum/launchers";
-import { nearestName } from "@kvorum/wan";
 import type { Command, CommanderError } from "commander";
 import { COMMAND_HABITS, COMMAND_SYNONYMS, COMPOSE_HABITS } from "./command-habits.ts";
 import {
@@ -122,15 +121,16 @@ function suggestName(typed: string, names: readonly string[]): string | undefine
   const letters = typed.replace(/^-+/, "").length;
   const isShort = letters <= SHORT_WORD_LETTERS_MAX;
   const typosMax = letters < TWO_TYPOS_LETTERS_MIN ? 1 : 2;
-  const swaps = [...typed].map(
-    (letter, i) => `${typed.slice(0, i)}${typed.charAt(i + 1)}${letter}${typed.slice(i + 2)}`,
-  );
   const isTypo = (name: string): boolean =>
-    swaps.includes(name) || ((!isShort || name.length > typed.length) && nearestName(typed, [name], typosMax) === name);
+    (!isShort || name.length > typed.length || isAnagram(name, typed)) && nearestName(typed, [name], typosMax) === name;
   const meant = names.filter(
     (name) => isTypo(name) || (!isShort && name.startsWith(typed)) || typed.startsWith(`${name}-`),
   );
   return meant.length === 0 ? undefined : `did you mean ${meant.join(" or ")}?`;
+}
+
+function isAnagram(one: string, other: string): boolean {
+  return [...one].sort().join("") === [...other].sort().join("");
 }
 
 function describeExcess(command: Command, argv: readonly string[]): string | undefined {

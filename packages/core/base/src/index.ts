@@ -62,6 +62,7 @@ export {
 } from "./format.ts";
 export { VOTERS_MAX } from "./limits.ts";
 export { countBefore, sumOf, times } from "./lists.ts";
+export { nearestName } from "./nearest-name.ts";
 export { createPrng, type Prng } from "./prng.ts";
 export { recreated } from "./recreated.ts";
 export { RunningHash } from "./running-hash.ts";

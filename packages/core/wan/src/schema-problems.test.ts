@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { z } from "zod";
-import { nearestName } from "./nearest-name.ts";
 import { schemaProblems } from "./schema-problems.ts";
 
 const FAULT = z.discriminatedUnion("kind", [
@@ -67,14 +66,6 @@ test("schemaProblems: a mistyped choice suggests the nearest one, or else lists 
 
 test("schemaProblems: a value that matches no variant gets the list of valid ones", () => {
   expect(problemsOf([], { topology: 5 })).toEqual(["topology value: topology: expected a text or fields"]);
-});
-
-test("nearestName: up to a third of the letters may be wrong", () => {
-  const known = ["us-east4", "europe-west3", "asia-southeast1"];
-  expect(nearestName("us-east-4", known)).toBe("us-east4");
-  expect(nearestName("Europe-West3", known)).toBe("europe-west3");
-  expect(nearestName("africa-south1", known)).toBeUndefined();
-  expect(nearestName("at", ["when"])).toBeUndefined();
 });
 
 test("schemaProblems: an out-of-range number reports its bound, and a custom rule its own message", () => {

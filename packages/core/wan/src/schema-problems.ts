@@ -1,10 +1,10 @@
 // Converts schema violations to problems that can be located in a file.
 //
 // For a union, only the errors of the variant that has the written fields are reported.
+import { nearestName } from "@kvorum/base";
 import type { z } from "zod";
 import type { ConfigPath, ConfigProblem } from "./config-problem.ts";
 import { PROBLEMS_MAX } from "./limits.ts";
-import { nearestName } from "./nearest-name.ts";
 
 type Issue = z.core.$ZodIssue;
 

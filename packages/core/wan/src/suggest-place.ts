@@ -1,5 +1,5 @@
 // Suggests a region or datacenter for an unknown name, such as a city name, a country or a typo.
-import { nearestName } from "./nearest-name.ts";
+import { nearestName } from "@kvorum/base";
 import { slugOf } from "./region-name.ts";
 import { CLOUD_REGIONS, findCloud, placeOf } from "./region-places.ts";
 

@@ -1,10 +1,9 @@
 // Semantic checks of a well-formed topology file: duplicate or unknown names, and links without settings.
-import { VOTERS_MAX } from "@kvorum/base";
+import { nearestName, VOTERS_MAX } from "@kvorum/base";
 import type { ConfigPath, ConfigProblem } from "./config-problem.ts";
 import { createLatencyMatrix } from "./latency-matrix.ts";
 import { DATACENTERS_MAX } from "./limits.ts";
 import { linksOf } from "./link-effect.ts";
-import { nearestName } from "./nearest-name.ts";
 import { CLOUD_REGIONS } from "./region-places.ts";
 import { pairKey } from "./region-rtt.ts";
 import { findIsolatedAdvice } from "./suggest-place.ts";

@@ -10,7 +10,7 @@
 // bytes, and otherwise as its stored bytes, {"$v8":"base64"}. Likewise a non-tuple key is `keyBytes`. Typed JSON
 // decodes to the same value, but not always to the same bytes: V8 writes a small integer as an integer or a double,
 // depending on its internal representation.
-import { createWallMs, KvorumError, type WallMs } from "@kvorum/base";
+import { createWallMs, KvorumError, nearestName, type WallMs } from "@kvorum/base";
 import { type EncodedValue, encodeKey, type Key, type Versionstamp, versionstampToHex } from "@kvorum/keyspace";
 import { validateAtomicWrite } from "@kvorum/kv";
 import {
@@ -26,7 +26,6 @@ import {
   storedValueFromJson,
   storedValueToJson,
 } from "@kvorum/sdk/typed-json";
-import { nearestName } from "@kvorum/wan";
 import { EXPIRE_AT_MS_MIN } from "../limits.ts";
 import { formFromKvUtils, isKvUtilsKey } from "./kv-utils-json.ts";
 

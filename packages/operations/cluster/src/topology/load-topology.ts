@@ -1,14 +1,13 @@
 // --topology: the name of a preset, a list of regions, or a YAML file.
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { KvorumError } from "@kvorum/base";
+import { KvorumError, nearestName } from "@kvorum/base";
 import { readTextFile } from "@kvorum/runtime/files";
 import {
   findCloudSuggestion,
   findNamedTopology,
   isRegionList,
   machineSchema,
-  nearestName,
   PRESET_NAMES,
   parseTopology,
   parseYamlFile,

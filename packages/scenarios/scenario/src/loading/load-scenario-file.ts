@@ -1,18 +1,11 @@
 // Loads a YAML, TypeScript or JavaScript scenario file, with its topology.
 import { existsSync } from "node:fs";
 import { basename, dirname, extname, relative, resolve } from "node:path";
-import { KvorumError, mustExist } from "@kvorum/base";
+import { KvorumError, mustExist, nearestName } from "@kvorum/base";
 import { type Cluster, loadTopology, topologyFilesIn } from "@kvorum/cluster";
 import { findStats, readTextFile } from "@kvorum/runtime/files";
 import { loadFailure, scriptContext } from "@kvorum/script-host";
-import {
-  type ConfigProblem,
-  checkTopology,
-  createTopology,
-  nearestName,
-  parseYamlFile,
-  type Topology,
-} from "@kvorum/wan";
+import { type ConfigProblem, checkTopology, createTopology, parseYamlFile, type Topology } from "@kvorum/wan";
 import { RAMP_FILE_BYTES_MAX } from "../limits.ts";
 import {
   hasRampFile,

@@ -1,6 +1,6 @@
 // Which settings a scenario has, by dotted path: those in its file, and those that its schema allows beside them.
-import { KvorumError } from "@kvorum/base";
-import { clientRegionsOf, datacentersOf, nearestName, regionsCalled, type Topology, topologySchema } from "@kvorum/wan";
+import { KvorumError, nearestName } from "@kvorum/base";
+import { clientRegionsOf, datacentersOf, regionsCalled, type Topology, topologySchema } from "@kvorum/wan";
 import { z } from "zod";
 import { type SchemaOptions, scenarioJsonSchema } from "../schema/scenario-schema.ts";
 

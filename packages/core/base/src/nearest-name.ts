@@ -16,16 +16,21 @@ export function nearestName(
   return near[0]?.name;
 }
 
-/** The Levenshtein distance, computed row by row. */
+/** The restricted Damerau-Levenshtein distance, computed row by row: a transposition of adjacent letters is one edit. */
 function editDistance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, i) => i);
-  for (const [i, letter] of [...a].entries()) {
+  const letters = [...a];
+  const others = [...b];
+  let previous: readonly number[] = [];
+  let row = Array.from({ length: others.length + 1 }, (_, i) => i);
+  for (const [i, letter] of letters.entries()) {
     const next = [i + 1];
-    for (const [j, other] of [...b].entries()) {
+    for (const [j, other] of others.entries()) {
       const replaced = (row[j] ?? 0) + (letter === other ? 0 : 1);
-      next.push(Math.min(replaced, (row[j + 1] ?? 0) + 1, (next[j] ?? 0) + 1));
+      const isTransposition = letter === others[j - 1] && other === letters[i - 1];
+      const transposed = isTransposition ? (previous[j - 1] ?? 0) + 1 : Number.POSITIVE_INFINITY;
+      next.push(Math.min(replaced, transposed, (row[j + 1] ?? 0) + 1, (next[j] ?? 0) + 1));
     }
-    row = next;
+    [previous, row] = [row, next];
   }
-  return row[b.length] ?? 0;
+  return row[others.length] ?? 0;
 }
