@@ -1,5 +1,6 @@
 // The options and arguments of Docker Compose, k6, etcdctl and redis-cli, and what kvorum has in their place. None of them is accepted:
 // they only select the advice of a usage error. The first match counts.
+import { K6_STAGES_ADVICE } from "@kvorum/scenario/k6-habits";
 import {
   EXPIRY,
   type Habit,
@@ -142,8 +143,7 @@ const K6_OPTIONS: readonly OptionHabit[] = [
   {
     where: "run",
     typed: ["-s", "--stage"],
-    advice:
-      'in the scenario, replace duration with phases: [{ name: "quiet", duration: "5s" }, { name: "rush", duration: "10s", load: 5 }], where load multiplies every rate',
+    advice: `in the scenario, ${K6_STAGES_ADVICE}`,
   },
   {
     where: "run",

@@ -2,15 +2,15 @@
 
 const RATE = "each workload has a ratePerSecond and a number of clients, and runs for the scenario's duration";
 
+export const K6_STAGES_ADVICE =
+  'replace duration with phases: [{ name: "quiet", duration: "5s" }, { name: "rush", duration: "10s", load: 5 }], where load multiplies every rate';
+
 const OPTION_ADVICE: ReadonlyMap<unknown, string> = new Map([
   [
     "thresholds",
     'bounds go in expectations: [{ metric: "strongReadMs", region: "europe-west3", percentile: "p95", below: 250 }]',
   ],
-  [
-    "stages",
-    'replace duration with phases: [{ name: "quiet", duration: "5s" }, { name: "rush", duration: "10s", load: 5 }], where load multiplies every rate',
-  ],
+  ["stages", K6_STAGES_ADVICE],
   ["duration", "duration is a top-level field"],
   ["scenarios", "list them as workloads, which run concurrently"],
   ...["vus", "iterations", "rps", "rate", "executor", "preAllocatedVUs", "maxVUs"].map((name) => [name, RATE] as const),
