@@ -106,57 +106,61 @@ function emptyHistory(name: string): History {
 }
 
 export function addObject(history: History, name: string, { kind, numbers, count, parent }: ParsedName): void {
-  const [epoch = 0, index = 0, third = 0, fourth = 0, fifth = 0] = numbers;
   switch (kind) {
-    case "origin":
-      history.origin ??= { epoch, index, atMs: third, parent };
+    case "origin": {
+      const [epoch = 0, index = 0, atMs = 0] = numbers;
+      history.origin ??= { epoch, index, atMs, parent };
       return;
-    case "replaced":
-      history.replacedAtMs = Math.max(history.replacedAtMs ?? 0, third);
+    }
+    case "replaced": {
+      const [_epoch, _index, atMs = 0] = numbers;
+      history.replacedAtMs = Math.max(history.replacedAtMs ?? 0, atMs);
       return;
-    case "retention":
+    }
+    case "retention": {
+      const [sequence = 0, periodMs = 0, previousMs = 0, graceEndsAtMs = 0] = numbers;
       history.retention = laterRetention(history.retention, {
-        sequence: epoch,
-        periodMs: index,
-        previousMs: third || Number.POSITIVE_INFINITY,
-        graceEndsAtMs: fourth,
+        sequence,
+        periodMs,
+        previousMs: previousMs || Number.POSITIVE_INFINITY,
+        graceEndsAtMs,
       });
       return;
-    case "diverged":
-      history.divergences.push({ name, epoch, index, atMs: third, servedEpoch: fourth });
+    }
+    case "diverged": {
+      const [epoch = 0, index = 0, atMs = 0, servedEpoch = 0] = numbers;
+      history.divergences.push({ name, epoch, index, atMs, servedEpoch });
       return;
-    case "epochs":
-      history.epochs.set(epoch, { name, startIndex: index, parent: third });
+    }
+    case "epochs": {
+      const [epoch = 0, startIndex = 0, parentEpoch = 0] = numbers;
+      history.epochs.set(epoch, { name, startIndex, parent: parentEpoch });
       return;
+    }
     case "log":
-    case "merged":
-      history.segments.push({
-        name,
-        isMerged: kind === "merged",
-        epoch,
-        first: index,
-        last: third,
-        fromMs: fourth,
-        toMs: fifth,
-      });
+    case "merged": {
+      const [epoch = 0, first = 0, last = 0, fromMs = 0, toMs = 0] = numbers;
+      history.segments.push({ name, isMerged: kind === "merged", epoch, first, last, fromMs, toMs });
       return;
-    case "part":
-      history.parts.push({ name, takenAtMs: fourth });
+    }
+    case "part": {
+      const [_epoch, _index, _atMs, takenAtMs = 0] = numbers;
+      history.parts.push({ name, takenAtMs });
       return;
-    case "header":
-      history.bases.push({
-        name: name.slice(0, name.lastIndexOf("/")),
-        epoch,
-        index,
-        atMs: third,
-        takenAtMs: fourth,
-        parts: count,
-      });
+    }
+    case "header": {
+      const [epoch = 0, index = 0, atMs = 0, takenAtMs = 0] = numbers;
+      history.bases.push({ name: name.slice(0, name.lastIndexOf("/")), epoch, index, atMs, takenAtMs, parts: count });
       return;
-    case "idle":
-      history.idleMarks.push({ name, epoch, index, atMs: third });
+    }
+    case "idle": {
+      const [epoch = 0, index = 0, atMs = 0] = numbers;
+      history.idleMarks.push({ name, epoch, index, atMs });
       return;
-    case "gaps":
-      history.gaps.push({ name, epoch, index, last: Math.max(third, index + 1) });
+    }
+    case "gaps": {
+      const [epoch = 0, index = 0, last = 0] = numbers;
+      history.gaps.push({ name, epoch, index, last: Math.max(last, index + 1) });
+    }
   }
 }
