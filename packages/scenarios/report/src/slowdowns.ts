@@ -69,7 +69,10 @@ function slowPeriodsOf(
   return runs.flatMap((run) => {
     const [first] = run;
     const own = run.filter((it) => !isExplained(it));
-    if (!first || !isInFault(first) || 2 * own.length <= run.length || own.length * bucketMs < SLOWDOWN.durationMsMin) {
+    const startsInFault = first !== undefined && isInFault(first);
+    const isMostlyUnexplained = 2 * own.length > run.length;
+    const isTooShort = own.length * bucketMs < SLOWDOWN.durationMsMin;
+    if (!startsInFault || !isMostlyUnexplained || isTooShort) {
       return [];
     }
     const toMs = run.at(-1) === last ? Infinity : (run.at(-1) ?? first).atMs + bucketMs;

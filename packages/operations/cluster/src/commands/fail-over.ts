@@ -32,7 +32,9 @@ export async function checkAndFailOver(
   }
   try {
     const failover = await cluster.failOver(request, run);
-    const after = failover.pauseMs === null ? (await cluster.status()).datacenters : [];
+    // A pause is measured up to an acknowledged write, which proves that the region serves.
+    const isKnownToServe = failover.pauseMs !== null;
+    const after = isKnownToServe ? [] : (await cluster.status()).datacenters;
     return {
       ...failover,
       advice: lostMajorityAdvice(

@@ -19,27 +19,33 @@ export function timeAboveQueriesOf(
       const spans = phases
         .filter(({ name, recorded }) => recorded && name === (row.phase ?? name))
         .map(({ fromMs, durationMs }) => ({ fromMs, toMs: fromMs + durationMs }));
-      return { region: row.region, spans, quantity: quantityOf(row), threshold: row.threshold, row };
+      return { region: row.region, spans, quantity: quantityOf(expectation), threshold: row.threshold, row };
     });
 }
 
 export function timeAboveRowOf(expectation: TimeAboveExpectation): TimeAboveQuery["row"] {
-  const { of, region, phase = null, threshold, interval = TIME_ABOVE_INTERVAL_MS.default } = expectation;
+  const { of, region, phase = null, threshold } = expectation;
   return {
     of,
     region,
     phase,
     threshold: typeof threshold === "number" ? threshold : (findDurationMs(threshold) ?? 0),
-    intervalMs: of === "replicationLagMs" ? null : interval,
+    intervalMs: of === "replicationLagMs" ? null : intervalMsOf(expectation),
   };
 }
 
-function quantityOf({ of, intervalMs }: TimeAboveQuery["row"]): Quantity {
-  const operation = OPERATION_KINDS.find((kind) => of.startsWith(`${kind}Ms.`));
-  const percentile = PERCENTILES.find((it) => of.endsWith(`.${it}`));
-  if (intervalMs === null) {
+function intervalMsOf({ interval = TIME_ABOVE_INTERVAL_MS.default }: TimeAboveExpectation): number {
+  return interval;
+}
+
+function quantityOf(expectation: TimeAboveExpectation): Quantity {
+  const { of } = expectation;
+  if (of === "replicationLagMs") {
     return { kind: "lag" };
   }
+  const intervalMs = intervalMsOf(expectation);
+  const operation = OPERATION_KINDS.find((kind) => of.startsWith(`${kind}Ms.`));
+  const percentile = PERCENTILES.find((it) => of.endsWith(`.${it}`));
   return operation === undefined || percentile === undefined
     ? { kind: "failures", intervalMs }
     : { kind: "latency", operation, share: PERCENTILE_SHARES[percentile], intervalMs };

@@ -105,18 +105,27 @@ export class ClusterMonitor {
     for (const { epoch, startIndex } of status.lineage.filter((later) => later.epoch > this.#epoch)) {
       [this.#epoch, this.#nextIndex] = [epoch, Math.min(this.#nextIndex, startIndex)];
     }
-    // Normally the leader is read. Other nodes are read while it is down or has compacted the next entries.
-    const stalledMs = this.#clock.nowMs() - this.#readAtMs;
-    const isLeader = status.role === "leader";
-    const isDue =
-      status.firstIndex <= this.#nextIndex
-        ? isLeader || stalledMs > LOG_TAIL_LEADER_INTERVALS * this.#intervalMs
-        : isLeader && stalledMs > LOG_TAIL_STALL_INTERVALS_MAX * this.#intervalMs;
-    if (isLeader && status.appliedIndex === this.#nextIndex - 1) {
+    if (status.role === "leader" && status.appliedIndex === this.#nextIndex - 1) {
       this.#readAtMs = this.#clock.nowMs();
-    } else if (isDue && status.lineage.at(-1)?.epoch === this.#epoch && status.appliedIndex >= this.#nextIndex) {
+    } else if (this.#shouldTail(status)) {
       await this.#tail(node);
     }
+  }
+
+  /** Normally the leader is read. Other nodes are read while it is down or has compacted the next entries. */
+  #shouldTail({ role, lineage, firstIndex, appliedIndex }: ClusterNodeStatus): boolean {
+    const hasNewEntries = lineage.at(-1)?.epoch === this.#epoch && appliedIndex >= this.#nextIndex;
+    if (!hasNewEntries) {
+      return false;
+    }
+    const isLeader = role === "leader";
+    const stalledMs = this.#clock.nowMs() - this.#readAtMs;
+    const hasCompactedNext = firstIndex > this.#nextIndex;
+    if (hasCompactedNext) {
+      // Reading it leaves a gap, so the other nodes get time to supply those entries.
+      return isLeader && stalledMs > LOG_TAIL_STALL_INTERVALS_MAX * this.#intervalMs;
+    }
+    return isLeader || stalledMs > LOG_TAIL_LEADER_INTERVALS * this.#intervalMs;
   }
 
   async #tail(node: ClusterNode): Promise<void> {

@@ -154,14 +154,20 @@ function formsOf(schema: JsonSchema): readonly JsonSchema[] {
 }
 
 /** Of the forms of a union, a written object has the one with its `kind` and its required fields. */
-function fits({ properties = {}, required = [] }: JsonSchema, value: unknown): boolean {
+function fits(form: JsonSchema, value: unknown): boolean {
   if (typeof value !== "object") {
     // A workload with a constant rate has no ramp whose multiplier `*` could set.
-    return !required.includes("file");
+    return !isFileSchema(form);
   }
+  const { properties = {}, required = [] } = form;
   const isOtherKind = ([name, schema]: readonly [string, JsonSchema]): boolean =>
     schema.const !== undefined && (fieldOf(value, name) ?? schema.const) !== schema.const;
   return required.every((name) => fieldOf(value, name) !== undefined) && !Object.entries(properties).some(isOtherKind);
+}
+
+/** The form of a ramp, or of a topology's latencies, that is read from a CSV file. */
+function isFileSchema({ required = [] }: JsonSchema): boolean {
+  return required.includes("file");
 }
 
 function fieldOf(value: unknown, name: string): unknown {
