@@ -61,7 +61,7 @@ export {
   formatSeconds,
 } from "./format.ts";
 export { VOTERS_MAX } from "./limits.ts";
-export { countBefore, sumOf, times } from "./lists.ts";
+export { countBefore, isSameList, sumOf, times } from "./lists.ts";
 export { nearestName } from "./nearest-name.ts";
 export { createPrng, type Prng } from "./prng.ts";
 export { recreated } from "./recreated.ts";

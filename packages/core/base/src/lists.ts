@@ -1,4 +1,4 @@
-// Builds, sums and searches lists.
+// Builds, sums, compares and searches lists.
 
 /** Calls `make` `count` times and returns the results. For codecs: Array.from({ length }) is many times slower for short lists. */
 export function times<Item>(count: number, make: () => Item): Item[] {
@@ -11,6 +11,11 @@ export function times<Item>(count: number, make: () => Item): Item[] {
 
 export function sumOf<Item>(items: readonly Item[], numberOf: (item: Item) => number): number {
   return items.reduce((sum, item) => sum + numberOf(item), 0);
+}
+
+/** Compares the items by identity, in order. */
+export function isSameList<Item>(one: readonly Item[], other: readonly Item[]): boolean {
+  return one.length === other.length && one.every((item, i) => item === other[i]);
 }
 
 /**

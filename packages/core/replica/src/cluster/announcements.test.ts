@@ -52,9 +52,9 @@ test("Announcements: a message from a later epoch triggers a query, not a join",
   const { announcements, wanted } = startInEpoch(1);
   announcements.heard(A, createEpoch(2), at(0));
   announcements.heard(B, createEpoch(2), at(0));
-  expect([announcements.laterAt, wanted]).toEqual([A, []]);
+  expect([announcements.peerInLaterEpoch, wanted]).toEqual([A, []]);
   announcements.heard(B, createEpoch(3), at(0));
-  expect(announcements.laterAt).toBe(B);
+  expect(announcements.peerInLaterEpoch).toBe(B);
 });
 
 test("Announcements: any message from an earlier epoch triggers an announcement, rate-limited", () => {

@@ -58,7 +58,7 @@ export class Announcements {
   }
 
   /** A peer known to be in a later epoch, to query for an announcement. */
-  get laterAt(): DatacenterId | null {
+  get peerInLaterEpoch(): DatacenterId | null {
     return this.later?.datacenter ?? null;
   }
 

@@ -76,7 +76,7 @@ function start({ isBlank = false } = {}) {
     findRegion,
   };
   const announcements: Fake<EpochCoordinatorOptions["announcements"]> = {
-    laterAt: null,
+    peerInLaterEpoch: null,
     lastAnnounced: null,
     heard: () => {},
     take: vi.fn(),
@@ -149,7 +149,7 @@ test("epoch coordinator: operations stop waiting once the lease is granted", () 
 
 test.for<[string, (node: Node) => unknown]>([
   ["begins to write a promise", ({ epochs }) => epochs.fence(EU)],
-  ["hears of a later epoch", ({ announcements }) => (announcements.laterAt = EU)],
+  ["hears of a later epoch", ({ announcements }) => (announcements.peerInLaterEpoch = EU)],
   ["hears of its removal", ({ histories }) => (histories.removal = REMOVAL)],
   ["applies a shorter lease", ({ membership }) => (membership.regionLeaseMs = 1000)],
   ["has been a follower", ({ epochs }) => epochs.tick(FOLLOWER)],

@@ -42,7 +42,10 @@ export interface EpochCoordinatorOptions {
     Membership,
     "configuration" | "members" | "peers" | "region" | "findRegion" | "regionLeaseMs" | "knowsItsEpoch"
   >;
-  readonly announcements: Pick<Announcements, "laterAt" | "lastAnnounced" | "heard" | "take" | "announceToVoters">;
+  readonly announcements: Pick<
+    Announcements,
+    "peerInLaterEpoch" | "lastAnnounced" | "heard" | "take" | "announceToVoters"
+  >;
   readonly log: Pick<LogStore, "lineage" | "hardState" | "firstIndex" | "lastIndex" | "slice">;
   readonly serialLog: Pick<SerialLog, "append">;
   readonly transport: Pick<PeerTransport, "send">;
@@ -174,7 +177,7 @@ export class EpochCoordinator {
   /** Whether the region lease allows this region to serve linearizable operations. */
   mayServe(isLeader: boolean, now: InstantMs): boolean {
     // With --primary-down a later epoch can begin while this lease is still valid.
-    if (this.isFrozen || this.#options.announcements.laterAt !== null || this.#options.histories?.removal) {
+    if (this.isFrozen || this.#options.announcements.peerInLaterEpoch !== null || this.#options.histories?.removal) {
       return false;
     }
     // A lease of another duration is replaced at the next tick.

@@ -36,14 +36,14 @@ const VOTER = {
 };
 
 /** @param configuration the last one that the voter has applied */
-function start({ configuration = AS_VOTER as object, laterAt = null as string | null } = {}) {
+function start({ configuration = AS_VOTER as object, peerInLaterEpoch = null as string | null } = {}) {
   const pulls: string[] = [];
   const peers = [SELF, PEER, FAR].map((datacenter) => ({ datacenter }));
   const probe = new LeaderlessProbe({
     self: SELF,
     membership: { configuration, peers, lineage: [{ epoch: 0, startIndex: 1 }] },
     transport: { send: (to: string, pull: { fromIndex: number }) => pulls.push(`${to} from ${pull.fromIndex}`) },
-    announcements: { laterAt },
+    announcements: { peerInLaterEpoch },
     pendingRequests: { ask: () => 1, close: () => {} },
     now: 0,
   } as never);
@@ -106,7 +106,7 @@ test("leaderless probe: a voter without a leader asks one peer after another, an
 });
 
 test("leaderless probe: a voter asks a peer in a later epoch at once, even if it has a leader", () => {
-  const { tick } = start({ laterAt: FAR });
+  const { tick } = start({ peerInLaterEpoch: FAR });
   expect(tick(0, { kind: "learner" })).toEqual([]);
   const pulls = [0, 1, LEADERLESS_PROBE_INTERVAL_MS].map((nowMs) => tick(nowMs, { leader: PEER }));
   expect(pulls).toEqual([["eu-a from 5"], [], ["eu-a from 5"]]);

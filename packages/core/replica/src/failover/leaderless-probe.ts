@@ -24,7 +24,7 @@ export interface LeaderlessProbeOptions {
   readonly self: DatacenterId;
   readonly membership: Membership;
   readonly transport: PeerTransport;
-  readonly announcements: Pick<Announcements, "laterAt">;
+  readonly announcements: Pick<Announcements, "peerInLaterEpoch">;
   readonly pendingRequests: PendingRequests;
   readonly now: InstantMs;
 }
@@ -73,9 +73,10 @@ export class LeaderlessProbe {
       this.#hadLeaderAtMs = now;
       this.#scanned = null;
     }
-    const { laterAt } = this.#options.announcements;
-    const isUrgent = laterAt !== null && laterAt !== this.#askedLast;
-    const isDue = now >= addMs(this.#askedAtMs, LEADERLESS_PROBE_INTERVAL_MS) && (laterAt !== null || this.isLong(now));
+    const { peerInLaterEpoch } = this.#options.announcements;
+    const isUrgent = peerInLaterEpoch !== null && peerInLaterEpoch !== this.#askedLast;
+    const isDue =
+      now >= addMs(this.#askedAtMs, LEADERLESS_PROBE_INTERVAL_MS) && (peerInLaterEpoch !== null || this.isLong(now));
     if (role.kind === "voter" && (isUrgent || isDue)) {
       this.#ask(role, now);
     }
@@ -113,7 +114,7 @@ export class LeaderlessProbe {
   #ask(role: VoterRole, now: InstantMs): void {
     const { self, membership, transport, announcements, pendingRequests } = this.#options;
     const others = membership.peers.map((member) => member.datacenter).filter((member) => member !== self);
-    const to = announcements.laterAt ?? others[this.#asked % Math.max(1, others.length)];
+    const to = announcements.peerInLaterEpoch ?? others[this.#asked % Math.max(1, others.length)];
     const known = { index: role.commitIndex, epoch: epochAt(membership.lineage, role.commitIndex) };
     const from = this.#scanned !== null && this.#scanned.index > known.index ? this.#scanned : known;
     this.#asked += 1;

@@ -6,7 +6,7 @@
 //
 // A report counts only if its process has answered a ping at the peer's configured address. Otherwise any forgotten host could stop the
 // cluster. It stays in force until that address reports otherwise, because a commit does not cease to exist when its node stops.
-import { createLogIndex, type DatacenterId, type InstantMs, KvorumError } from "@kvorum/base";
+import { createLogIndex, type DatacenterId, type InstantMs, isSameList, KvorumError } from "@kvorum/base";
 import { checksumOf, type LogEnd } from "@kvorum/raft";
 import { HISTORY_SUMMARY_INTERVAL_MS, OTHER_HISTORY_SHOWN_MS, PEER_POLL, PEER_PROCESSES_MAX } from "../limits.ts";
 import type { Clock } from "../ports/clock.ts";
@@ -169,7 +169,7 @@ export class PeerReports {
     const duplicates = [...peer.duplicates, ...checked]
       .filter((id) => id !== report?.processId)
       .slice(-PEER_PROCESSES_MAX);
-    if (isOtherProcess || duplicates.join() !== peer.duplicates.join()) {
+    if (isOtherProcess || !isSameList(duplicates, peer.duplicates)) {
       peer.duplicates = duplicates;
       this.#renew();
     }

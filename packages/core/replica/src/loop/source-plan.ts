@@ -33,7 +33,7 @@ export class SourcePlan {
     // All that #compute depends on. These values are immutable, so they are compared by identity.
     const inputs = [
       leader,
-      announcements.laterAt,
+      announcements.peerInLaterEpoch,
       lastAnnounced?.voters,
       lastAnnounced?.epoch,
       lastAnnounced?.by,
@@ -51,7 +51,7 @@ export class SourcePlan {
 
   #compute(leader: DatacenterId | null): SourceList {
     const { self, membership, epochs, leaderless, announcements } = this.#options;
-    const { lastAnnounced, laterAt } = announcements;
+    const { lastAnnounced, peerInLaterEpoch } = announcements;
     const { siblings } = membership;
     const voters = [...new Set([...(lastAnnounced?.voters ?? []), ...membership.configuration.voters])];
     const bound = epochs.sourceBound;
@@ -67,7 +67,7 @@ export class SourcePlan {
       members: membership.peers.map((member) => member.datacenter),
     });
     const isEpochNew = lastAnnounced !== null && currentEpoch(membership.lineage) < lastAnnounced.epoch;
-    const hint = laterAt ?? leaderless.removalSource ?? (isEpochNew ? lastAnnounced.by : null);
+    const hint = peerInLaterEpoch ?? leaderless.removalSource ?? (isEpochNew ? lastAnnounced.by : null);
     if (hint !== null && hint !== self) {
       const hinted = [...new Set([hint, ...byPreference])];
       return { byPreference: hinted, voters: [...voters, hint], siblings, relays: [], laterSiblings: [] };
