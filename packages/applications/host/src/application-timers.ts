@@ -19,6 +19,11 @@ type CallAfter = (delayMs: number, callback: () => void, timer: Timer) => () => 
 /** Negative, so that no real timer has the same id. */
 let lastId = 0;
 
+/** @param timer a timer or its id, as passed to clearTimeout */
+export function isVirtualTimer(timer: unknown): boolean {
+  return Number(timer) < 0;
+}
+
 export class ApplicationTimers {
   readonly #callAfter: CallAfter;
   readonly #onChange: (() => void) | undefined;

@@ -1,5 +1,5 @@
 // The host of an application's code, which every tool uses: its stores, clocks, random values and real work.
-export { ApplicationTimers, type Timer } from "./application-timers.ts";
+export { ApplicationTimers, isVirtualTimer, type Timer } from "./application-timers.ts";
 export { type CronClock, type CronJob, parseCronJob, runOnSchedule } from "./cron/cron-job.ts";
 export { type CronTimers, installRoutedCron, runRoutedCron } from "./cron/routed-cron.ts";
 export { type ApplicationRandom, hostApplication, type VirtualEnvironment } from "./host-application.ts";

@@ -1,6 +1,8 @@
 // Puts the clocks and timers other than the global ones on virtual time. They stay replaced, and are the real ones for code without such a clock.
+
 import { createRequire } from "node:module";
 import process from "node:process";
+import { isVirtualTimer } from "./application-timers.ts";
 import type { ApplicationClock } from "./replace-clocks.ts";
 import { interceptCalls } from "./replace-properties.ts";
 
@@ -53,7 +55,7 @@ export function replaceNodeClocks(findClock: FindClock): void {
       clock.timers.start(kind, () => callback(...values), delayMs),
     );
     replace(timers, `clear${name}`, (clock, timer: unknown) =>
-      Number(timer) < 0 ? clock.timers.clear(Number(timer)) : undefined,
+      isVirtualTimer(timer) ? clock.timers.clear(Number(timer)) : undefined,
     );
   }
   for (const target of [timers, globalThis]) {
@@ -61,7 +63,7 @@ export function replaceNodeClocks(findClock: FindClock): void {
       clock.hasImmediates ? clock.timers.start("immediate", () => callback(...values), 0) : undefined,
     );
     replace(target, "clearImmediate", (clock, timer: unknown) =>
-      clock.hasImmediates && Number(timer) < 0 ? clock.timers.clear(Number(timer)) : undefined,
+      clock.hasImmediates && isVirtualTimer(timer) ? clock.timers.clear(Number(timer)) : undefined,
     );
   }
   replace(promises, "setTimeout", (clock, delayMs: number, value: unknown, options?: WaitOptions) =>

@@ -1,6 +1,6 @@
 // Puts the global clocks and timers on virtual time.
 import { promisify } from "node:util";
-import type { ApplicationTimers, Timer } from "./application-timers.ts";
+import { type ApplicationTimers, isVirtualTimer, type Timer } from "./application-timers.ts";
 import { replaceProperties } from "./replace-properties.ts";
 
 export interface ApplicationClock {
@@ -35,7 +35,7 @@ export function replaceClocks(findClock: () => ApplicationClock | undefined, end
       new Promise((resolve) => startTimeout(resolve, delayMs, value)),
   });
   const clear = (timer?: NodeJS.Timeout | number): void =>
-    Number(timer) < 0
+    isVirtualTimer(timer)
       ? void findClock()?.timers.clear(Number(timer))
       : Reflect.apply(real.clearTimeout, globalThis, [timer]);
   const timeout = (delayMs: number): AbortSignal => {

@@ -3,7 +3,7 @@
 import { Server } from "node:net";
 import process from "node:process";
 import { isDeepStrictEqual } from "node:util";
-import { interceptCalls, replaceProperties } from "@kvorum/host";
+import { interceptCalls, isVirtualTimer, replaceProperties } from "@kvorum/host";
 import { type Copy, outsideScript, scriptContext } from "./context.ts";
 import { NO_WEBSOCKETS } from "./copy-servers.ts";
 import { listenInMemory, MemoryConnection, refuseUpgrade, serveInMemory } from "./deno-servers.ts";
@@ -50,7 +50,7 @@ export function patchProcess(report: (thrown: unknown) => boolean): void {
   }
   // The ids of virtual timers are negative.
   for (const name of ["refTimer", "unrefTimer"]) {
-    inScript(deno, name, (_, { values: [timer], real }) => (Number(timer) < 0 ? undefined : real()));
+    inScript(deno, name, (_, { values: [timer], real }) => (isVirtualTimer(timer) ? undefined : real()));
   }
   const Channel = new Proxy(BroadcastChannel, {
     construct: (Native, values, subclass) =>

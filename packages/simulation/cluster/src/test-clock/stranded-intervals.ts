@@ -2,7 +2,7 @@
 // tick. One that started before routeOpenKv() runs on real time. One that a module started on an earlier cluster was canceled with that
 // cluster, and the module is not evaluated again. The intervals of libraries and test runners are left out.
 import process from "node:process";
-import { replaceProperties } from "@kvorum/host";
+import { isVirtualTimer, replaceProperties } from "@kvorum/host";
 import { callSiteOfStack, isApplicationSite } from "@kvorum/sdk";
 import type { ClusterClock } from "./cluster-clock.ts";
 import { MODULE_FRAMES_MAX } from "./limits.ts";
@@ -47,7 +47,7 @@ export function warnOfStrandedIntervals(clock: ClusterClock, untracked: Untracke
   const ofModules = new Map<object, Interval>();
   observeIntervals((interval, timer, boundary) => {
     started.add(keyOf(interval));
-    if (Number(timer) < 0 && isModuleLoading(boundary)) {
+    if (isVirtualTimer(timer) && isModuleLoading(boundary)) {
       ofModules.set(Object(timer), interval);
     }
   }, ended);
