@@ -2,6 +2,14 @@
 //
 // Equal outcomes pass. A difference is a race only if the order of KV calls can be its cause. Outcomes that are equal only with ids and
 // timestamps masked do not simply pass, because a mask may hide a lost write.
+//
+// For example, two requests each append a random id to one list, so no two runs have the same outcome. A run can be compared in three ways:
+//
+// masked    The values that change in a repetition are hidden. A list of one id differs from the serial orders' lists of two. But if
+//           the list is stored as one string, all of it is hidden, and the outcomes are only similar.
+// pinned    The runs are repeated while the clock stands still and each request draws the same id. "a" then differs from "a,b" and "b,a".
+// samples   For ids that pinning does not control, such as a counter's in memory, the runs are repeated several times. They differ only if
+//           some fact is true of all repetitions of one, and of none of the other.
 import { LOST_SIZE_FRACTION } from "../limits.ts";
 
 export type Verdict =

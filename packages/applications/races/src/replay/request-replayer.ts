@@ -1,4 +1,5 @@
 // Makes recorded requests the actions of a search, and finds out on which data they replay as recorded.
+
 import { Buffer } from "node:buffer";
 import { bytesToHex, KvorumError, mustExist } from "@kvorum/base";
 import type { Recording, SavedRequest } from "@kvorum/preload/recording";
@@ -23,6 +24,7 @@ import { type Context, context } from "../run/run.ts";
 import type { Execute } from "../run/runner.ts";
 import { attemptedMutationsOf, follow, hasEnqueued, locatedCommitsOf, type Step, siteOf } from "../run/trace.ts";
 import { withTimersFlushed } from "../run/warm-up-timers.ts";
+import { Nondeterminism } from "../search/search.ts";
 import { type Behavior, behaviorOf, findDifference, statusOf } from "./behavior.ts";
 import { roundTripsOf } from "./network-time.ts";
 import { RecordedStates } from "./recorded-states.ts";
@@ -99,8 +101,10 @@ export class RequestReplayer {
     if (code !== "invalid_argument") {
       throw error;
     }
-    const causes = "; it may keep data in memory, or I/O after its response took longer than the replay waits";
-    return this.secrets.hideIn(message.replace(/\. To fix this, .*/s, causes).replace(/\n.*/s, ""));
+    const causes = "it may keep data in memory, or I/O after its response took longer than the replay waits";
+    const reason = error instanceof Nondeterminism ? `${error.problem}; ${causes}` : message;
+    const [firstLine = ""] = reason.split("\n");
+    return this.secrets.hideIn(firstLine);
   }
 
   /** Runs `work` on the data before the request. The application's calls are answered at once. */

@@ -41,6 +41,23 @@ const NONDETERMINISM_REMEDY =
   "reset state that outlives a run (caches, counters, module-level variables) at the start of the function, or in setup(); " +
   "stub network calls, or wrap them in world.step()";
 
+/** The program behaved differently when a schedule was repeated. */
+export class Nondeterminism extends KvorumError {
+  readonly #problem: string;
+
+  constructor(finding: string, cause?: unknown) {
+    const problem = `the program is not deterministic: ${finding}`;
+    const message = `${problem}. To fix this, ${NONDETERMINISM_REMEDY}`;
+    super("invalid_argument", message, { remedy: NONDETERMINISM_REMEDY, cause });
+    this.#problem = problem;
+  }
+
+  /** The message without the remedy. */
+  get problem(): string {
+    return this.#problem;
+  }
+}
+
 /** @param visit sees every run, and returns true to stop */
 export async function search<Result extends Trace>(
   program: Program<Result>,
@@ -98,7 +115,7 @@ export async function shrink<Result extends Trace>(
   if (!(await stillFails(repeated))) {
     assertSameCalls(failed, await program(() => follow(scheduleOf(failed)), true));
     const cause = failed.failure?.kind === "error" ? failed.failure.error : undefined;
-    throw nondeterministic("a schedule failed once, and then passed with the same calls", cause);
+    throw new Nondeterminism("a schedule failed once, and then passed with the same calls", cause);
   }
   return repeated;
 }
@@ -123,7 +140,7 @@ function assertSameCalls(first: Trace, second: Trace): void {
     const [oneSite, otherSite] = pair.map((step) => (step && isApplicationSite(ownFramesOf(step)) ? siteOf(step) : ""));
     if (shapeOf(pair[0]) !== shapeOf(pair[1]) || (oneSite && otherSite && oneSite !== otherSite)) {
       const [one, other] = [oneSite, otherSite].map((site, j) => `${shapeOf(pair[j])}${site ? ` at ${site}` : ""}`);
-      throw nondeterministic(`with the same schedule, step ${i + 1} was first ${one}, and then ${other}`);
+      throw new Nondeterminism(`with the same schedule, step ${i + 1} was first ${one}, and then ${other}`);
     }
   }
 }
@@ -132,13 +149,8 @@ function assertFollowed(schedule: Schedule, trace: Trace): void {
   const taken = scheduleOf(trace);
   const missed = schedule.find((id) => !taken.includes(id));
   if (missed !== undefined && trace.failure === null) {
-    throw nondeterministic(`an earlier run offered the choice ${missed}, and its repetition did not`);
+    throw new Nondeterminism(`an earlier run offered the choice ${missed}, and its repetition did not`);
   }
-}
-
-function nondeterministic(finding: string, cause?: unknown): KvorumError {
-  const message = `the program is not deterministic: ${finding}. To fix this, ${NONDETERMINISM_REMEDY}`;
-  return new KvorumError("invalid_argument", message, { remedy: NONDETERMINISM_REMEDY, cause });
 }
 
 export function describeCoverage({ runs, sampledRuns, completeDeviations }: Coverage): string {
