@@ -58,10 +58,6 @@ export class Model {
   #take(updates: readonly Update[]): void {
     const samples: Sample[] = [];
     const events: Event[] = [];
-    const keep = (): void => {
-      this.#samples.value = samples.length === 0 ? this.#samples.value : [...this.#samples.value, ...samples.splice(0)];
-      this.#events.value = events.length === 0 ? this.#events.value : [...this.#events.value, ...events.splice(0)];
-    };
     for (const one of updates) {
       switch (one.kind) {
         case "world":
@@ -96,7 +92,12 @@ export class Model {
           break;
       }
     }
-    keep();
+    if (samples.length > 0) {
+      this.#samples.value = [...this.#samples.value, ...samples];
+    }
+    if (events.length > 0) {
+      this.#events.value = [...this.#events.value, ...events];
+    }
   }
 }
 
