@@ -12,10 +12,10 @@ test("version 5: gets neither a voter's timestamps nor a negative age", () => {
   expect(toVersion(6, stamped)).toEqual(stamped);
   expect(toVersion(5, stamped)).toEqual(plain);
   expect(toVersion1(stamped)).toEqual([plain]);
-  const agesMs = [-3, 3, Number.NaN].map((completeAgeMs) =>
-    toVersion(5, { kind: "ship_entries", completeAgeMs } as PeerMessage),
-  );
-  expect(agesMs).toMatchObject([{ completeAgeMs: 0 }, { completeAgeMs: 3 }, { completeAgeMs: Number.NaN }]);
+  const shippedWithAge = (completeAgeMs: number) => ({ kind: "ship_entries", completeAgeMs }) as PeerMessage;
+  expect(toVersion(5, shippedWithAge(-3))).toEqual(shippedWithAge(0));
+  expect(toVersion(5, shippedWithAge(3))).toEqual(shippedWithAge(3));
+  expect(toVersion(5, shippedWithAge(Number.NaN))).toEqual(shippedWithAge(Number.NaN));
 });
 
 test("version 6: gets deliveries without their attempts", () => {
