@@ -7,11 +7,12 @@ import { findFreePorts } from "@kvorum/launchers";
 import type { Profile } from "@kvorum/profile";
 import type { RaceReport } from "kvorum/testing";
 import { chromium } from "playwright-core";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFailed, onTestFinished, type TestContext, test, vi } from "vitest";
 import { TOPOLOGY } from "../../operations/security/topology.ts";
 import { REPOSITORY_DIRECTORY } from "../../repository/tidy/source-files.ts";
 import { DevSession } from "../../support/dev-session.ts";
 import { Workplace } from "../../support/kvorum.ts";
+import type { CommandResult } from "../../support/run-process.ts";
 import { APPLICATIONS, type Application, SHOP } from "./applications.ts";
 
 const BROWSER = process.env.KVORUM_BROWSER ?? "/usr/bin/chromium";
@@ -20,6 +21,18 @@ const PUBLISHED_BEFORE = "2026-12-27T00:00:00Z";
 const PATHS = ["/loop", "/stream", "/clean"];
 /** A framework compiles a route at its first request. */
 const START = { timeout: 30_000, interval: 200 };
+
+type Visit = Awaited<ReturnType<typeof visit>>;
+
+/** The results of one installation and one session. They take up to minutes, so an application's tests share them. */
+interface Observed {
+  readonly withoutKvorum: Visit;
+  readonly withKvorum: Visit;
+  /** Undefined without a page or a browser. */
+  readonly reload: PromiseSettledResult<void> | undefined;
+  readonly profile: Profile;
+  readonly races: CommandResult;
+}
 
 function lineOf(text: string): string {
   return `shop.ts:${SHOP.split("\n").findIndex((line) => line.includes(text)) + 1}`;
@@ -125,8 +138,7 @@ async function trade(url: string): Promise<void> {
   }
 }
 
-async function expectRacesAndReads(workplace: Workplace): Promise<void> {
-  const { exitCode, stdout } = await workplace.run("races", "--json", "--time", "3m");
+function expectRacesAndReads({ exitCode, stdout }: CommandResult): void {
   const { findings, reads = [], pairs, exhaustivePairs, notChecked }: RaceReport = JSON.parse(stdout);
   // The twins /tally and /book are not flagged.
   expect(findings.map(({ pairs: [pair], cause, site }) => `${pair} ${cause} ${site}`).sort()).toEqual([
@@ -147,46 +159,78 @@ async function expectRacesAndReads(workplace: Workplace): Promise<void> {
   expect(exitCode).toBe(1);
 }
 
+function expectProfile({ routes, findings }: Profile): void {
+  const isPlanted = ({ route }: { route: string }) => route.startsWith("GET") && !route.includes("favicon");
+  expect(
+    routes
+      .filter(isPlanted)
+      .map(({ route, region, roundTripsMax }) => `${route} ${region} ${roundTripsMax}`)
+      .sort(),
+  ).toEqual(["GET /clean europe-west3 1", "GET /loop europe-west3 4", "GET /stream europe-west3 6"]);
+  expect(findings.map(({ route, kind, frames }) => `${route} ${kind} ${frames[0]}`).sort()).toEqual([
+    `GET /loop sequential_reads ${lineOf('["book", id]')}`,
+    `GET /stream sequential_reads ${lineOf('["order"')}`,
+  ]);
+}
+
+/** Its files and processes end with the calling test. @param onStart gets the session, whose log explains a failure */
+async function observe(application: Application, onStart: (dev: DevSession) => void): Promise<Observed> {
+  const { page } = application;
+  const project = await install(application);
+  const { workplace, words } = project;
+  const withoutKvorum = await visitWithoutKvorum(project);
+  const options = ["--topology", "topology.json", "--json", "--no-console", "--out", "out"];
+  const dev = new DevSession(workplace.start("dev", ...options, "--", ...words));
+  onStart(dev);
+  const [, europe = ""] = (await dev.ready()).urls;
+  const withKvorum = await visit(europe);
+  const [reload] =
+    page !== undefined && existsSync(BROWSER)
+      ? await Promise.allSettled([expectHotReload(europe, join(workplace.directory, page))])
+      : [];
+  for (const path of ["/vote", "/tally"]) {
+    const request = { method: "POST", headers: { "content-type": "application/json" }, body: '{"option":"tea"}' };
+    expect(await (await fetch(europe + path, request)).text()).toMatch(/^<p>1 votes/);
+  }
+  await trade(europe);
+  await dev.logged(/POST \/catalogue/);
+  expect(await dev.stop()).toBe(0);
+  const profile: Profile = JSON.parse(readFileSync(join(workplace.directory, "out", "profile.json"), "utf8"));
+  const races = await workplace.run("races", "--json", "--time", "3m");
+  return { withoutKvorum, withKvorum, reload, profile, races };
+}
+
 for (const application of APPLICATIONS) {
   const { name, page, isSample } = application;
-  test(`frameworks: ${name} responds as without kvorum, its profile is true, and its races are found`, {
-    tags: isSample ? [] : ["full"],
-  }, async ({ skip }) => {
+  const options = { tags: isSample ? [] : ["full"] };
+  let dev: DevSession | undefined;
+  let observed: Promise<Observed> | undefined;
+  const observeOnce = ({ skip }: TestContext): Promise<Observed> => {
     skip(process.platform === "win32", "the baseline is stopped through its process group");
-    skip(page !== undefined && !existsSync(BROWSER), "hot reload needs Chromium: install it, or set KVORUM_BROWSER");
-    const project = await install(application);
-    const { workplace, words } = project;
-    const expected = await visitWithoutKvorum(project);
-    const options = ["--topology", "topology.json", "--json", "--no-console", "--out", "out"];
-    const dev = new DevSession(workplace.start("dev", ...options, "--", ...words));
-    onTestFinished(({ task }) => void (task.result?.state === "fail" && console.error(dev.log)));
-    const [, europe = ""] = (await dev.ready()).urls;
-    expect(await visit(europe)).toEqual(expected);
-    if (page !== undefined) {
-      await expectHotReload(europe, join(workplace.directory, page));
-    }
-    for (const path of ["/vote", "/tally"]) {
-      const request = { method: "POST", headers: { "content-type": "application/json" }, body: '{"option":"tea"}' };
-      expect(await (await fetch(europe + path, request)).text()).toMatch(/^<p>1 votes/);
-    }
-    await trade(europe);
-    await dev.logged(/POST \/catalogue/);
-    expect(await dev.stop()).toBe(0);
+    onTestFailed(() => console.error(dev?.log ?? "kvorum dev was not started"));
+    observed ??= observe(application, (started) => {
+      dev = started;
+    });
+    return observed;
+  };
 
-    const { routes, findings }: Profile = JSON.parse(
-      readFileSync(join(workplace.directory, "out", "profile.json"), "utf8"),
-    );
-    const isPlanted = ({ route }: { route: string }) => route.startsWith("GET") && !route.includes("favicon");
-    expect(
-      routes
-        .filter(isPlanted)
-        .map(({ route, region, roundTripsMax }) => `${route} ${region} ${roundTripsMax}`)
-        .sort(),
-    ).toEqual(["GET /clean europe-west3 1", "GET /loop europe-west3 4", "GET /stream europe-west3 6"]);
-    expect(findings.map(({ route, kind, frames }) => `${route} ${kind} ${frames[0]}`).sort()).toEqual([
-      `GET /loop sequential_reads ${lineOf('["book", id]')}`,
-      `GET /stream sequential_reads ${lineOf('["order"')}`,
-    ]);
-    await expectRacesAndReads(workplace);
+  test(`frameworks: ${name} responds as without kvorum`, options, async (context) => {
+    const { withKvorum, withoutKvorum } = await observeOnce(context);
+    expect(withKvorum).toEqual(withoutKvorum);
+  });
+
+  if (page !== undefined) {
+    test(`frameworks: ${name} reloads an edited page`, options, async (context) => {
+      context.skip(!existsSync(BROWSER), "hot reload needs Chromium: install it, or set KVORUM_BROWSER");
+      expect((await observeOnce(context)).reload).toEqual({ status: "fulfilled", value: undefined });
+    });
+  }
+
+  test(`frameworks: the profile of ${name} has its round trips and findings`, options, async (context) => {
+    expectProfile((await observeOnce(context)).profile);
+  });
+
+  test(`frameworks: the races of ${name} are found, and its reads are checked`, options, async (context) => {
+    expectRacesAndReads((await observeOnce(context)).races);
   });
 }
