@@ -1,4 +1,4 @@
-// The import rules of ARCHITECTURE.md. They follow from the manifests and the order of the groups; the linter checks that a
+// The import rules of packages/README.md. They follow from the manifests and the order of the groups; the linter checks that a
 // manifest declares what its package imports.
 import { posix } from "node:path";
 import { expect, test } from "vitest";

@@ -61,6 +61,16 @@ test("links: a published page links only to published files", () => {
   expect(dead, "write the path of a source file as code, not as a link").toEqual([]);
 });
 
+test("links: every source file that ARCHITECTURE.md names exists", () => {
+  // The page is published without the sources, so it cannot link to them. It shortens their paths.
+  const sources = mustReadFiles(".", (path) => path.endsWith(".ts")).map(
+    ({ path }) => `/${path.replace("/src/", "/")}`,
+  );
+  const named = documents.get("ARCHITECTURE.md")?.match(/(?<=`)[\w./-]+\.ts(?=`)/g) ?? [];
+  expect(named).not.toEqual([]);
+  expect(named.filter((name) => !sources.some((path) => path.endsWith(`/${name}`)))).toEqual([]);
+});
+
 function resolves({ to, anchor }: { readonly to: string; readonly anchor?: string | undefined }): boolean {
   const headings = anchors.get(to);
   return headings !== undefined && (anchor === undefined || headings.includes(anchor));
