@@ -1,6 +1,6 @@
 // Which settings a scenario has, by dotted path: those in its file, and those that its schema allows beside them.
-import { KvorumError } from "@kvorum/base";
-import { clientRegionsOf, datacentersOf, nearestName, regionsCalled, type Topology, topologySchema } from "@kvorum/wan";
+import { KvorumError, nearestName } from "@kvorum/base";
+import { clientRegionsOf, datacentersOf, regionsCalled, type Topology, topologySchema } from "@kvorum/wan";
 import { z } from "zod";
 import { type SchemaOptions, scenarioJsonSchema } from "../schema/scenario-schema.ts";
 
@@ -154,14 +154,20 @@ function formsOf(schema: JsonSchema): readonly JsonSchema[] {
 }
 
 /** Of the forms of a union, a written object has the one with its `kind` and its required fields. */
-function fits({ properties = {}, required = [] }: JsonSchema, value: unknown): boolean {
+function fits(form: JsonSchema, value: unknown): boolean {
   if (typeof value !== "object") {
     // A workload with a constant rate has no ramp whose multiplier `*` could set.
-    return !required.includes("file");
+    return !isFileSchema(form);
   }
+  const { properties = {}, required = [] } = form;
   const isOtherKind = ([name, schema]: readonly [string, JsonSchema]): boolean =>
     schema.const !== undefined && (fieldOf(value, name) ?? schema.const) !== schema.const;
   return required.every((name) => fieldOf(value, name) !== undefined) && !Object.entries(properties).some(isOtherKind);
+}
+
+/** The form of a ramp, or of a topology's latencies, that is read from a CSV file. */
+function isFileSchema({ required = [] }: JsonSchema): boolean {
+  return required.includes("file");
 }
 
 function fieldOf(value: unknown, name: string): unknown {
