@@ -30,6 +30,15 @@ const refuseNodeModules: Plugin = {
   },
 };
 
+/** Every zod type refers to its converter to JSON Schema, so none is dropped as unused. The playground converts no schema. */
+const omitJsonSchema: Plugin = {
+  name: "omit-json-schema",
+  transform: {
+    filter: { id: /\/zod\/v4\/classic\/schemas\.js$/u },
+    handler: (code) => ({ code: code.replace(/inst\._zod\.processJSONSchema = .*;$/gmu, ""), map: null }),
+  },
+};
+
 export default defineConfig({
   root: import.meta.dirname,
   base: "./",
@@ -41,6 +50,7 @@ export default defineConfig({
       { find: "node:process", replacement: join(STAND_INS, "process.ts") },
       { find: "pako", replacement: join(STAND_INS, "pako.ts") },
       { find: "./PackedHistogram", replacement: join(STAND_INS, "packed-histogram.ts") },
+      { find: "../core/to-json-schema.js", replacement: join(STAND_INS, "to-json-schema.ts") },
       { find: "node:timers/promises", replacement: join(STAND_INS, "timers-promises.ts") },
       { find: "node:util/types", replacement: join(STAND_INS, "util-types.ts") },
       { find: /^\.\.\/script\/script-run\.ts$/u, replacement: join(STAND_INS, "script-run.ts") },
@@ -60,7 +70,7 @@ export default defineConfig({
   },
   worker: {
     format: "es",
-    plugins: () => [refuseNodeModules, bundledLicenses],
+    plugins: () => [refuseNodeModules, omitJsonSchema, bundledLicenses],
     rolldownOptions: { treeshake, checks, experimental },
   },
 });
