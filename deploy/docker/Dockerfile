@@ -66,6 +66,8 @@ RUN rm -rf /usr/local/lib/node_modules /usr/local/bin/npm /usr/local/bin/npx /us
 USER 1000:1000
 RUN node deploy/docker/entrypoint.mjs datacenter --help >/dev/null \
  && node deploy/docker/entrypoint.mjs --help >/dev/null
+# `kvorum compose down --volumes` keeps the data of such a container if it cannot tell which directory started it.
+LABEL kvorum.expects-owner=true
 VOLUME /data
 EXPOSE 7400 8400
 HEALTHCHECK --interval=5s --timeout=5s --start-period=60s --retries=3 \

@@ -1,13 +1,15 @@
 // kvorum compose down: removes this directory's containers of kvorum, and on request their data.
+import { existsSync } from "node:fs";
 import { counted, KvorumError } from "@kvorum/base";
 import {
   type DirectoryClusters,
-  findOtherDataOwner,
+  findDataOwner,
   forgetDataOwner,
   isSamePath,
   readComposeDirectory,
   readDirectoryClusters,
   recordDataOwner,
+  releaseAdvice,
   removeContainers,
   removeVolumes,
   requireEngine,
@@ -26,7 +28,7 @@ export async function composeDown(
   const { containers, clusters } = directory;
   const withData = clusters.filter(({ volumes }) => volumes.length > 0);
   if (deletesData) {
-    await requireOwnData(directory);
+    requireOwnData(directory);
   }
   await removeContainers(directory);
   const deleted = deletesData ? await removeVolumes(directory) : [];
@@ -62,19 +64,25 @@ export async function composeDown(
   };
 }
 
-/** @throws KvorumError invalid_config — a cluster without containers here was stopped in another directory */
-async function requireOwnData({ path, clusters }: DirectoryClusters): Promise<void> {
-  for (const { project } of clusters.filter(({ containers }) => containers.length === 0)) {
-    const owner = await findOtherDataOwner({ project, path });
-    if (owner !== null) {
-      throw new KvorumError(
-        "invalid_config",
-        `cannot delete the data of the Compose project ${project}: it belongs to another directory, ${owner}`,
-        {
-          remedy:
-            "to delete it, run this command there; to give this directory its own project, set COMPOSE_PROJECT_NAME in .env",
-        },
-      );
+/** @throws KvorumError invalid_config — a cluster was stopped in another directory, or may run in one */
+function requireOwnData({ path, clusters }: DirectoryClusters): void {
+  const separate = "to give this directory its own project, set COMPOSE_PROJECT_NAME in .env";
+  for (const { project, containers } of clusters) {
+    const attempt = `cannot delete the data of the Compose project ${project}`;
+    const owner = findDataOwner({ project, path });
+    if (containers.length === 0 && owner?.isHere === false) {
+      throw new KvorumError("invalid_config", `${attempt}: it belongs to another directory, ${owner.path}`, {
+        remedy: [`to delete it, run this command there; ${separate}`, ...releaseAdvice({ project, path })].join("\n"),
+      });
+    }
+    const unconfirmed = containers.find(
+      ({ expectsOwner, directory }) => expectsOwner && !existsSync(directory) && !owner?.startedIn.includes(directory),
+    );
+    if (unconfirmed !== undefined) {
+      const found = `it was started in ${unconfirmed.directory}, which does not exist here and may be another job's checkout`;
+      throw new KvorumError("invalid_config", `${attempt}: ${found}`, {
+        remedy: `if the cluster is yours: npx kvorum compose down && npx kvorum compose down --volumes\n${separate}`,
+      });
     }
   }
 }

@@ -1,5 +1,11 @@
 // kvorum compose ps: the containers that `compose down` would remove.
-import { type ComposeDirectory, type Container, readComposeDirectory, requireEngine } from "@kvorum/launchers";
+import {
+  type ComposeDirectory,
+  type Container,
+  readComposeDirectory,
+  releaseAdvice,
+  requireEngine,
+} from "@kvorum/launchers";
 import type { Column } from "@kvorum/report/table";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { CommandReport } from "../frame/run-command.ts";
@@ -44,5 +50,10 @@ export function noContainersText({ path, projects, foreign }: ComposeDirectory):
     .map(
       ({ project, directory }) => `  the Compose project ${project} has a cluster, which was started in ${directory}`,
     );
-  return [`kvorum has no containers in ${path} (Compose project ${projects[0]})`, ...new Set(others)].join("\n");
+  const advice = projects
+    .filter((project) => foreign.some((it) => it.isDatacenter && it.project === project))
+    .flatMap((project) => releaseAdvice({ project, path }).map((line) => `  ${line}`));
+  return [`kvorum has no containers in ${path} (Compose project ${projects[0]})`, ...new Set(others), ...advice].join(
+    "\n",
+  );
 }

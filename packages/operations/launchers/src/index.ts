@@ -21,6 +21,7 @@ export { attachmentsOf, ComposeSite, EMPTY_DATA } from "./compose/compose-site.t
 export { advertisesOtherAddresses, mappedTargetOf } from "./compose/compose-targets.ts";
 export {
   type ComposeStart,
+  claimCluster,
   mustFindCompose,
   readConsoleState,
   requireEngine,
@@ -29,7 +30,7 @@ export {
   startContainers,
   startFileOf,
 } from "./compose/compose-up.ts";
-export { findOtherDataOwner, forgetDataOwner, recordDataOwner } from "./compose/data-owner.ts";
+export { findDataOwner, forgetDataOwner, recordDataOwner, releaseAdvice } from "./compose/data-owner.ts";
 export {
   type DirectoryCluster,
   type DirectoryClusters,

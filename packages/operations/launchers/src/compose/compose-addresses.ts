@@ -7,6 +7,7 @@ import type { DatacenterRecord } from "../live/cluster-record.ts";
 import type { ComposeDirectory } from "./compose-directory.ts";
 import { COMPOSE_UP, CONTAINER_PORTS, PORT_OFFSET_MAX } from "./compose-file.ts";
 import { type ComposeModel, topologyOf } from "./compose-model.ts";
+import { releaseAdvice } from "./data-owner.ts";
 import type { Container, PublishedPort } from "./engine-containers.ts";
 
 export type Address = Pick<DatacenterRecord, "host" | "grpcPort" | "httpPort">;
@@ -26,13 +27,13 @@ export const PORT_OFFSETS: readonly number[] = Array.from(
  */
 export function findAddresses(
   model: ComposeModel,
-  directory: Pick<ComposeDirectory, "containers" | "foreign">,
+  directory: Pick<ComposeDirectory, "path" | "containers" | "foreign">,
 ): ReadonlyMap<string, Address> {
   const datacenters: readonly string[] = datacentersOf(topologyOf(model.environment.KVORUM_TOPOLOGY));
   const containers = [...directory.containers, ...directory.foreign];
   const own = containers.filter(({ project, service }) => project === model.project && datacenters.includes(service));
   for (const container of own) {
-    requireOwnContainer(container, directory.foreign);
+    requireOwnContainer(container, directory);
   }
   const others = containers.filter((container) => !own.includes(container));
   return new Map(
@@ -47,7 +48,10 @@ export function findAddresses(
 }
 
 /** Compose gives two directories of the same name the same project, and a service of the application may have a datacenter's name. */
-function requireOwnContainer(container: Container, foreign: readonly Container[]): void {
+function requireOwnContainer(
+  container: Container,
+  { path, foreign }: Pick<ComposeDirectory, "path" | "foreign">,
+): void {
   const { name, project, directory, isDatacenter } = container;
   if (!isDatacenter) {
     throw new KvorumError(
@@ -63,8 +67,11 @@ function requireOwnContainer(container: Container, foreign: readonly Container[]
       "cluster_not_found",
       `the Compose project ${project} was started in another directory, ${directory}`,
       {
-        remedy: `to use that cluster, run the command there
-to start another one here, set COMPOSE_PROJECT_NAME in .env, and ${movePortsAdvice(foreign)}`,
+        remedy: [
+          "to use that cluster, run the command there",
+          `to start another one here, set COMPOSE_PROJECT_NAME in .env, and ${movePortsAdvice(foreign)}`,
+          ...releaseAdvice({ project, path }),
+        ].join("\n"),
       },
     );
   }

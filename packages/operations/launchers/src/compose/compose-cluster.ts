@@ -122,7 +122,7 @@ function layoutOutside(startDirectory: string): ComposeLayout {
   // The repository's project may have been started in any copy of kvorum.
   const addresses = findAddresses(
     model,
-    found === undefined ? { containers: directory.foreign, foreign: [] } : directory,
+    found === undefined ? { ...directory, containers: directory.foreign, foreign: [] } : directory,
   );
   return {
     project,

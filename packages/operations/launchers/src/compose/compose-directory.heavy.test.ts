@@ -31,6 +31,7 @@ function stoppedIn(project: string): Container {
     health: null,
     isDatacenter: true,
     isKvorum: true,
+    expectsOwner: true,
     volumes: [],
     networks: [],
     environment: { KVORUM_TOPOLOGY: REGIONS, KVORUM_ACCESS_TOKEN: "secret" },

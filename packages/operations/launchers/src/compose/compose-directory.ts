@@ -21,6 +21,7 @@ import {
   resultOrRefusal,
   unlessRefused,
 } from "./compose-model.ts";
+import { findDataOwner } from "./data-owner.ts";
 import { type Container, listContainers } from "./engine-containers.ts";
 import { isPrintedFile, listPrintedFiles, listYamlFiles } from "./printed-file.ts";
 
@@ -73,11 +74,15 @@ export function readComposeDirectory(
   // Only Compose can substitute variables.
   const named = variable?.includes("$") ? unlessRefused(declared)?.project : variable;
   const names = named === undefined ? projectNamesOf(location, { file, declared }) : [named];
+  // A directory that does not exist here was moved, is that of the engine's host, or is in another job's container.
+  const unseen = ofKvorum.filter((it) => names.includes(it.project) && !existsSync(it.directory));
+  const ofOthers = [...new Set(unseen.map(({ project }) => project))].filter(
+    (project) => findDataOwner({ project, path })?.isHere === false,
+  );
   const containers = ofKvorum.filter((it) => {
     const isHere = [path, fileDirectory].some((here) => isSamePath(here, it.directory));
-    // A directory that is gone was renamed, or is that of the engine's host.
     return names.includes(it.project)
-      ? isHere || !existsSync(it.directory)
+      ? isHere || (unseen.includes(it) && !ofOthers.includes(it.project))
       : isHere && named === undefined && (namedFiles.length === 0 || isFromFiles(it, namedFiles));
   });
   return {

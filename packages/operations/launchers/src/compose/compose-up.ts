@@ -12,7 +12,9 @@ import { PORT_OFFSETS, renamedAdvice } from "./compose-addresses.ts";
 import { type ComposeDirectory, mustResolve, REPOSITORY_FILE } from "./compose-directory.ts";
 import { COMPOSE_FILE_NAME, CONSOLE_SERVICE, CONSOLE_URL_FILE, digestOf, hostPortsOf } from "./compose-file.ts";
 import { findDefaultModel, topologyOf, unlessRefused } from "./compose-model.ts";
+import { recordDataOwner, releaseAdvice } from "./data-owner.ts";
 import { askProgram, runDocker, streamProgram } from "./docker.ts";
+import { listContainers } from "./engine-containers.ts";
 
 export interface ComposeStart {
   readonly directory: ComposeDirectory;
@@ -66,7 +68,10 @@ export function requireOwnProject({ directory, project, topology }: ComposeStart
   if (other?.isKvorum) {
     const message = `cannot start the Compose project ${project}: it has a cluster of another directory, ${other.directory}`;
     throw new KvorumError("invalid_config", message, {
-      remedy: "give this directory its own project: set COMPOSE_PROJECT_NAME in .env",
+      remedy: [
+        "give this directory its own project: set COMPOSE_PROJECT_NAME in .env",
+        ...releaseAdvice({ project, path: directory.path }),
+      ].join("\n"),
     });
   }
   if (other !== undefined) {
@@ -157,6 +162,15 @@ export async function startContainers(
         "correct what it printed above, and run this command again; npx kvorum compose down removes what has started",
     });
   }
+}
+
+/** For a cluster that this directory has just started. Another job may have started containers of the project during the build. */
+export async function claimCluster({ directory, project }: ComposeStart): Promise<void> {
+  const { path, containers: earlier } = directory;
+  const own = listContainers(path, ENGINE_LOOKUP_TIMEOUT_MS).filter(
+    (it) => it.project === project && (existsSync(it.directory) || earlier.some(({ name }) => name === it.name)),
+  );
+  await recordDataOwner({ project, path }, own);
 }
 
 export type ConsoleState = { readonly kind: "starting" | "gone" } | { readonly kind: "serving"; readonly url: string };

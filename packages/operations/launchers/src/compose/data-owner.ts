@@ -1,32 +1,78 @@
-// Which directory the volumes of a stopped cluster belong to. Two directories of the same name share a Compose project, and only
-// containers record their directory. So the label of an empty volume keeps it while there are none.
+// Which directory a Compose cluster belongs to. Two directories of the same name share a Compose project. Only containers record their
+// directory, and only by its path, which cannot tell a moved directory from that of another CI job. So the labels of an empty volume keep
+// the owner's path and id. A label on the containers would make `docker compose` and `kvorum compose up` recreate each other's.
 import { existsSync } from "node:fs";
+import { z } from "zod";
+import { ENGINE_LOOKUP_TIMEOUT_MS } from "../limits.ts";
+import { findDirectoryId } from "../processes/directory-id.ts";
 import { isSamePath } from "./canonical-path.ts";
-import { runDocker } from "./docker.ts";
+import { askProgram, runDocker } from "./docker.ts";
+import type { Container } from "./engine-containers.ts";
 
-const DIRECTORY_LABEL = "kvorum.directory";
+const PATH_LABEL = "kvorum.directory";
+const ID_LABEL = "kvorum.directory-id";
+const STARTED_IN_LABEL = "kvorum.started-in";
+
+const labelsSchema = z.object({
+  [PATH_LABEL]: z.string(),
+  [ID_LABEL]: z.string().optional(),
+  [STARTED_IN_LABEL]: z.string().optional(),
+});
 
 interface ProjectInDirectory {
   readonly project: string;
   readonly path: string;
 }
 
+export interface DataOwner {
+  readonly path: string;
+  /** Whether that is the directory that asks. */
+  readonly isHere: boolean;
+  /** The directories that its containers record. Compose keeps a container, and so its label, after a move. */
+  readonly startedIn: readonly string[];
+}
+
 /** @throws KvorumError unreachable — the engine refuses */
-export async function recordDataOwner({ project, path }: ProjectInDirectory): Promise<void> {
+export async function recordDataOwner(
+  { project, path }: ProjectInDirectory,
+  containers: readonly Container[] = [],
+): Promise<void> {
   await forgetDataOwner(project);
-  const labels = [`com.docker.compose.project=${project}`, `${DIRECTORY_LABEL}=${path}`];
-  await runDocker("volume", "create", ...labels.flatMap((label) => ["--label", label]), volumeOf(project));
+  const labels = Object.entries({
+    "com.docker.compose.project": project,
+    [PATH_LABEL]: path,
+    [ID_LABEL]: findDirectoryId(path) ?? "",
+    [STARTED_IN_LABEL]: JSON.stringify([...new Set(containers.map(({ directory }) => directory))]),
+  });
+  await runDocker("volume", "create", ...labels.flatMap((label) => ["--label", label.join("=")]), volumeOf(project));
 }
 
 export async function forgetDataOwner(project: string): Promise<void> {
-  await runDocker("volume", "rm", volumeOf(project)).catch(() => {}); // Usually there is none.
+  await runDocker("volume", "rm", volumeOf(project)).catch(() => {}); // There may be none.
 }
 
-/** Null also if the recorded directory is gone, since it may have been moved here. */
-export async function findOtherDataOwner({ project, path }: ProjectInDirectory): Promise<string | null> {
-  const format = `{{index .Labels "${DIRECTORY_LABEL}"}}`;
-  const owner = (await runDocker("volume", "inspect", "--format", format, volumeOf(project)).catch(() => "")).trim();
-  return existsSync(owner) && !isSamePath(owner, path) ? owner : null;
+/** The same path counts as the same directory, since a CI runner replaces its checkout between jobs. */
+export function findDataOwner({ project, path }: ProjectInDirectory): DataOwner | undefined {
+  const inspect = ["docker", "volume", "inspect", "--format", "{{json .Labels}}", volumeOf(project)];
+  const { ok, output } = askProgram(inspect, path, ENGINE_LOOKUP_TIMEOUT_MS);
+  const labels = labelsSchema.safeParse(ok ? JSON.parse(output.trim() || "null") : null).data;
+  if (labels === undefined) {
+    return undefined;
+  }
+  const { [PATH_LABEL]: owner, [ID_LABEL]: id, [STARTED_IN_LABEL]: startedIn = "[]" } = labels;
+  // 0.10.0 recorded no id, and let a directory that is gone count as moved here.
+  const isMoved = id === undefined ? !existsSync(owner) : id === findDirectoryId(path);
+  return { path: owner, isHere: isMoved || isSamePath(owner, path), startedIn: JSON.parse(startedIn) };
+}
+
+/** The lines of a remedy, if the recorded owner is another directory that cannot be seen from here. Only the user knows what became of it. */
+export function releaseAdvice(place: ProjectInDirectory): readonly string[] {
+  const owner = findDataOwner(place);
+  return owner === undefined || owner.isHere || existsSync(owner.path)
+    ? []
+    : [
+        `if ${owner.path} was deleted or is this checkout, release its cluster: docker volume rm ${volumeOf(place.project)}`,
+      ];
 }
 
 function volumeOf(project: string): string {

@@ -25,6 +25,8 @@ export interface Container {
   readonly isDatacenter: boolean;
   /** A datacenter, or another service of a printed file. */
   readonly isKvorum: boolean;
+  /** False for an image of 0.10.0 or earlier, whose `compose up` recorded no owner. */
+  readonly expectsOwner: boolean;
   /** Only kvorum's variables. */
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** None while it is stopped. */
@@ -38,6 +40,8 @@ export interface Container {
 
 /** Only a container that Compose created has it. One of `docker run` inherits the project and the service from an image that Compose built. */
 export const DIRECTORY_LABEL = "com.docker.compose.project.working_dir";
+/** Set by the Dockerfile. */
+const EXPECTS_OWNER_LABEL = "kvorum.expects-owner";
 const PUBLISHED_PORT = /([^\s,]*):(\d+)->(\d+)\/tcp/g;
 
 const bindingsSchema = z.array(z.object({ HostIp: z.string().optional(), HostPort: z.string().optional() })).nullable();
@@ -94,6 +98,7 @@ function containerOf(inspected: z.infer<typeof inspectedSchema>, ports: string):
     health: (State?.Status === "running" && State.Health?.Status) || null,
     isDatacenter,
     isKvorum: isDatacenter || isOtherService,
+    expectsOwner: labels[EXPECTS_OWNER_LABEL] !== undefined,
     environment,
     ports: [...ports.matchAll(PUBLISHED_PORT)].map(([, hostIp, published, target]) => ({
       host: hostOf(hostIp),
