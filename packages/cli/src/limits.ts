@@ -123,6 +123,8 @@ export const COMPOSE_START = {
   /** From then on one datacenter per region is enough, and the missing regions are named. */
   lateMs: 30_000,
   latePollMs: 2_000,
+  /** How long the ports of healthy containers may stay closed. A virtual machine may forward a new port only after some seconds. */
+  forwardingMs: 10_000,
   timeoutMs: 180_000,
   /** Covers a first election. */
   leaderTimeoutMs: 30_000,

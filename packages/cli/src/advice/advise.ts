@@ -78,6 +78,9 @@ async function explain(thrown: unknown, request: AdviceRequest): Promise<unknown
   if (situation === null || situation.status.datacenters.some(({ refusal }) => refusal !== undefined)) {
     return thrown;
   }
+  if (situation.noRoute !== undefined) {
+    return situation.noRoute;
+  }
   const obstacle = obstacleTo({ region, isForecast: false }, situation);
   if (obstacle === null) {
     const { code, message, remedy, details } = thrown;

@@ -88,6 +88,6 @@ async function checkCluster(record: ClusterRecord, named: string): Promise<reado
 
 function formatFinding({ name, verdict, detail, remedy }: Finding, paint: Paint): string {
   const marks = { good: paint.good("✓"), warning: paint.warning("!"), bad: paint.bad("✗") };
-  const advice = remedy === null ? "" : `\n  ${paint.faint(remedy)}`;
+  const advice = remedy === null ? "" : `\n  ${paint.faint(remedy.replaceAll("\n", "\n  "))}`;
   return `${marks[verdict]} ${name}: ${detail}${advice}\n`;
 }

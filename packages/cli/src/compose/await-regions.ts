@@ -16,13 +16,16 @@ export const COMPOSE_COMMANDS: NextCommands = {
  * Waits for all datacenters; after COMPOSE_START.lateMs, for one in each region.
  * @param onLate called on each later attempt, with the datacenters of the regions that do not serve
  * @returns those that serve
+ * @throws KvorumError unreachable — the containers are healthy, and this command cannot connect to them
  */
 export async function awaitRegions(
-  { datacenters }: ClusterRecord,
+  record: ClusterRecord,
   signal: AbortSignal,
   onLate: (missing: readonly DatacenterRecord[], waitedMs: number) => void | Promise<void>,
 ): Promise<readonly DatacenterRecord[]> {
+  const { datacenters, site } = record;
   const startedAtMs = performance.now();
+  let noRouteSinceMs: number | undefined;
   let answers: readonly boolean[] = [];
   for (;;) {
     // One answer is enough: on a busy machine, all may never answer in time at once.
@@ -33,6 +36,11 @@ export async function awaitRegions(
     const isLate = waitedMs >= COMPOSE_START.lateMs;
     if (serving.length === datacenters.length || (isLate && missing.length === 0)) {
       return serving;
+    }
+    const noRoute = serving.length === 0 ? await site.findNoRoute?.(record) : undefined;
+    noRouteSinceMs = noRoute && (noRouteSinceMs ?? waitedMs);
+    if (noRouteSinceMs !== undefined && waitedMs - noRouteSinceMs >= COMPOSE_START.forwardingMs) {
+      throw noRoute;
     }
     if (isLate) {
       await onLate(missing, waitedMs);

@@ -3,6 +3,7 @@
 import type { HistoryEvent } from "@kvorum/checker";
 import {
   type ClusterRecord,
+  findNoRoute,
   LiveCluster,
   mustFindCluster,
   type NodeSettings,
@@ -85,9 +86,14 @@ export async function runLive(context: CliContext, run: ClockedRun, named: strin
   requireStartDate(run.loaded.scenario, null);
   if (named !== undefined) {
     const record = mustFindCluster(context.directory, named);
-    const { primaryRegion, datacenters } = await readClusterStatus(record).catch((thrown: unknown) => {
+    const status = await readClusterStatus(record).catch((thrown: unknown) => {
       throw explainRefusal(thrown);
     });
+    const noRoute = await findNoRoute(record, status);
+    if (noRoute !== undefined) {
+      throw noRoute;
+    }
+    const { primaryRegion, datacenters } = status;
     const isWanEmulated = await hasEmulatedWan(record);
     await requireCapabilities({ record, primaryRegion, isWanEmulated }, run.loaded);
     const learnerRegions = [...new Set(datacenters.filter(({ learner }) => learner).map(({ region }) => region))];

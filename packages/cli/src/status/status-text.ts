@@ -29,6 +29,9 @@ const COLUMNS: readonly Column[] = [
 
 /** A summary, a table of the datacenters, anomalies and advice; ends with a newline. */
 export function formatStatus(situation: Situation, paint: Paint): string {
+  if (situation.noRoute !== undefined) {
+    return `${paint.warning(clusterAdvice(situation).join("\n  "))}\n`;
+  }
   const found = situation.status;
   const cutOff = silentRegions(situation);
   const rows = found.datacenters.map((datacenter) => formatRow(datacenter, found, cutOff, paint));

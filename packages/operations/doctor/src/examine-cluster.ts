@@ -5,6 +5,7 @@ import {
   type ClusterRecord,
   type DatacenterRecord,
   describeRecord,
+  findNoRoute,
   liveClock,
   locateNodes,
   NodeClocks,
@@ -47,6 +48,7 @@ export async function examineCluster(
   const atMs = Date.now();
   const [located, datacenters] = await Promise.all([locateNodes(record), Promise.all(record.datacenters.map(examine))]);
   const answers = datacenters.map(({ datacenter, status }) => ({ datacenter, answer: status ?? null }));
+  const status = describeRecord(record, located, answers);
   return {
     id: record.id,
     version,
@@ -54,7 +56,8 @@ export async function examineCluster(
     isInContainers: record.site.kind === "containers",
     datacenters,
     situation: {
-      ...situationOf(record, describeRecord(record, located, answers), named),
+      ...situationOf(record, status, named),
+      noRoute: await findNoRoute(record, status),
       disconnected: await record.site.findDisconnected?.(record),
     },
   };

@@ -67,7 +67,7 @@ export { type KvConnectUrls, kvConnectUrlsOf } from "./live/kv-connect-urls.ts";
 export { liveClock } from "./live/live-clock.ts";
 export { NodeClocks } from "./live/node-clocks.ts";
 export type { NodeSettings } from "./live/node-settings.ts";
-export { readSituation, situationOf } from "./live/read-situation.ts";
+export { findNoRoute, readSituation, situationOf } from "./live/read-situation.ts";
 export { isServing } from "./live/serving.ts";
 export { SuspensionWatch } from "./live/suspension-watch.ts";
 export { LiveCluster } from "./live-cluster.ts";

@@ -32,7 +32,10 @@ export function obstacleError(obstacle: Obstacle, caller: Caller, situation: Sit
 
 /** Cluster-wide problems and their fixes, one per line; empty if there are none. */
 export function clusterAdvice(situation: Situation): readonly string[] {
-  const { status } = situation;
+  const { status, noRoute } = situation;
+  if (noRoute !== undefined) {
+    return [noRoute.message, ...noRoute.remedy.split("\n")];
+  }
   const refusals = status.datacenters.flatMap(({ datacenter, refusal }) =>
     refusal === undefined ? [] : [`${datacenter} is reachable but rejects the connection: ${refusal}`],
   );

@@ -1,5 +1,5 @@
 // The cluster state that advice is based on: running nodes, the leader, and partitioned links.
-import { type DatacenterId, shellWord } from "@kvorum/base";
+import { type DatacenterId, type KvorumError, shellWord } from "@kvorum/base";
 import type { LinkChange, Topology } from "@kvorum/wan";
 import type { ClusterStatus } from "../cluster.ts";
 
@@ -10,6 +10,8 @@ export interface Situation {
   readonly changes: readonly LinkChange[];
   /** The datacenters whose container is detached from a network. */
   readonly disconnected?: readonly DatacenterId[] | undefined;
+  /** Set if the cluster is healthy, and this command cannot connect to it. The status then says nothing about the cluster. */
+  readonly noRoute?: KvorumError | undefined;
   /** Without three regions and region leases, the operator must assert that the primary region is down. */
   readonly needsPrimaryDown: boolean;
   /** The command that starts the whole cluster; null if there is no single one. */

@@ -1,8 +1,8 @@
 // The cluster of a Compose file that `kvorum compose` printed. Its start writes no record, so Compose and the engine say where the datacenters are.
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { mustExist } from "@kvorum/base";
+import { join, relative } from "node:path";
+import { mustExist, shellWord } from "@kvorum/base";
 import type { Topology } from "@kvorum/wan";
 import type { ClusterRecord } from "../live/cluster-record.ts";
 import { type Address, findAddresses } from "./compose-addresses.ts";
@@ -27,6 +27,7 @@ const ACCESS_TOKEN_DEFAULT = "development-only";
 
 interface ComposeLayout {
   readonly project: string;
+  readonly command: string;
   readonly accessToken: string | undefined;
   readonly topology: Topology;
   readonly addressOf: (datacenter: string) => Address;
@@ -38,7 +39,7 @@ interface ComposeLayout {
  */
 export function readComposeCluster(startDirectory: string): ClusterRecord & { readonly site: ComposeSite } {
   const side = process.env.KVORUM_CLUSTER_SIDE === "inside" ? "inside" : "outside";
-  const { project, accessToken, topology, addressOf } =
+  const { project, command, accessToken, topology, addressOf } =
     side === "inside" ? layoutInside() : layoutOutside(startDirectory);
   return {
     id: COMPOSE_CLUSTER,
@@ -55,7 +56,7 @@ export function readComposeCluster(startDirectory: string): ClusterRecord & { re
     datacenters: topology.regions.flatMap(({ region, datacenters }) =>
       datacenters.map((datacenter) => ({ datacenter, region, ...addressOf(datacenter) })),
     ),
-    site: new ComposeSite({ project, wanNetwork: `${project}_${wanNetworkOf(topology)}`, side }),
+    site: new ComposeSite({ project, wanNetwork: `${project}_${wanNetworkOf(topology)}`, side, command }),
   };
 }
 
@@ -124,8 +125,11 @@ function layoutOutside(startDirectory: string): ComposeLayout {
     model,
     found === undefined ? { ...directory, containers: directory.foreign, foreign: [] } : directory,
   );
+  const file = found === undefined ? REPOSITORY_FILE : unlessRefused(directory.file);
+  const fileOption = file === undefined ? "" : ` -f ${shellWord(relative(startDirectory, file))}`;
   return {
     project,
+    command: `${directory.program ?? "docker compose"} -p ${project}${fileOption}`,
     accessToken: environment.KVORUM_ACCESS_TOKEN,
     topology,
     addressOf: (datacenter) => mustExist(addresses.get(datacenter), `the address of ${datacenter}`),
@@ -136,6 +140,7 @@ function layoutOutside(startDirectory: string): ComposeLayout {
 function layoutInside(): ComposeLayout {
   return {
     project: "kvorum",
+    command: "docker compose",
     accessToken: process.env.KVORUM_ACCESS_TOKEN,
     topology: topologyOf(process.env.KVORUM_COMPOSE_TOPOLOGY),
     addressOf: (host) => ({ host, ...CONTAINER_PORTS }),

@@ -4,7 +4,7 @@ import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { z } from "zod";
 import { type FoundNode, GONE, TAKEN_FOR_RUNNING } from "../live/cluster-record.ts";
 import { hasEngine, runDocker } from "./docker.ts";
-import { DIRECTORY_LABEL } from "./engine-containers.ts";
+import { DIRECTORY_LABEL, publishedPortsIn } from "./engine-containers.ts";
 
 /** Identifies a cluster's containers, and whether the command runs inside their network. */
 export interface ComposeProject {
@@ -13,6 +13,8 @@ export interface ComposeProject {
   readonly wanNetwork: string;
   /** `inside`: the command runs in a container without engine access, and assumes that every datacenter is running. */
   readonly side: "inside" | "outside";
+  /** For advice: Compose with the options that select this project. */
+  readonly command: string;
 }
 
 const SERVICE_LABEL = "com.docker.compose.service";
@@ -55,6 +57,13 @@ export async function canReachEngine({ side }: ComposeProject): Promise<boolean>
 /** Whether the project has any container, running or not. @throws KvorumError unreachable — no engine answers */
 export async function hasContainers(compose: Pick<ComposeProject, "project">): Promise<boolean> {
   return (await containerIds(compose)).size > 0;
+}
+
+/** The host ports of the project's healthy containers. @throws KvorumError unreachable — no engine answers */
+export async function listHealthyPorts({ project }: ComposeProject): Promise<readonly number[]> {
+  const filters = [`label=com.docker.compose.project=${project}`, "status=running", "health=healthy"];
+  const printed = await runDocker("ps", ...filters.flatMap((it) => ["--filter", it]), "--format", "{{.Ports}}");
+  return publishedPortsIn(printed).map(({ published }) => published);
 }
 
 /** By id. */

@@ -16,6 +16,7 @@ import {
 } from "./compose-containers.ts";
 import { COMPOSE_UP, CONTAINER_PORTS } from "./compose-file.ts";
 import { runDocker } from "./docker.ts";
+import { findOtherLoopback } from "./other-loopback.ts";
 
 /** Empties the volume of a datacenter, in its image. */
 export const EMPTY_DATA = `const fs = require("node:fs"); for (const name of fs.readdirSync("/data")) fs.rmSync("/data/" + name, { recursive: true });`;
@@ -138,6 +139,12 @@ export class ComposeSite implements Site {
         ({ network }) => networks.get(datacenter)?.includes(network) === false,
       ),
     );
+  }
+
+  async findNoRoute(record: ClusterRecord): Promise<KvorumError | undefined> {
+    const error = await findOtherLoopback(record, this.project);
+    // A container loses its published ports with its network.
+    return error === undefined || (await this.findDisconnected(record)).length > 0 ? undefined : error;
   }
 
   async hasChangingPorts({ datacenters }: ClusterRecord): Promise<boolean> {

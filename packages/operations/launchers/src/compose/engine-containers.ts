@@ -76,6 +76,15 @@ export function hostOf(hostIp: string | undefined): string {
   return hostIp !== undefined && /^[1-9][\d.]+$/.test(hostIp) ? hostIp : "127.0.0.1";
 }
 
+/** @param text as `docker ps` prints ports */
+export function publishedPortsIn(text: string): readonly PublishedPort[] {
+  return [...text.matchAll(PUBLISHED_PORT)].map(([, hostIp, published, target]) => ({
+    host: hostOf(hostIp),
+    published: Number(published),
+    target: Number(target),
+  }));
+}
+
 function containerOf(inspected: z.infer<typeof inspectedSchema>, ports: string): Container {
   const { Name, State, Config, HostConfig, Mounts, NetworkSettings } = inspected;
   const labels = Config?.Labels?.[DIRECTORY_LABEL] === undefined ? {} : Config.Labels;
@@ -100,11 +109,7 @@ function containerOf(inspected: z.infer<typeof inspectedSchema>, ports: string):
     isKvorum: isDatacenter || isOtherService,
     expectsOwner: labels[EXPECTS_OWNER_LABEL] !== undefined,
     environment,
-    ports: [...ports.matchAll(PUBLISHED_PORT)].map(([, hostIp, published, target]) => ({
-      host: hostOf(hostIp),
-      published: Number(published),
-      target: Number(target),
-    })),
+    ports: publishedPortsIn(ports),
     configuredPorts: Object.entries(HostConfig?.PortBindings ?? {}).flatMap(([target, bindings]) =>
       (bindings ?? []).map(({ HostIp, HostPort }) => ({
         host: hostOf(HostIp),

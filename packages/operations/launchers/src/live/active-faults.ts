@@ -148,7 +148,7 @@ async function callAll<T>(
   const answers = await Promise.all(nodes.map((node) => callNode(record, node, exchange)));
   if (answers.every((answer) => answer === null)) {
     const message = `no node of ${nameOfCluster(record)} is serving, so the change cannot be applied`;
-    throw new KvorumError("unreachable", message);
+    throw (await record.site.findNoRoute?.(record)) ?? new KvorumError("unreachable", message);
   }
   return answers.filter((answer) => answer !== null);
 }

@@ -149,6 +149,8 @@ export interface Site {
   hasChangingPorts?(record: ClusterRecord): Promise<boolean>;
   /** The datacenters that are detached from a network. */
   findDisconnected?(record: ClusterRecord): Promise<readonly DatacenterId[]>;
+  /** The error for a healthy cluster to which this command cannot connect; undefined if that is not known to be so. */
+  findNoRoute?(record: ClusterRecord): Promise<KvorumError | undefined>;
   /** A datacenter's local data directory; null if it is elsewhere. */
   dataDirectoryOf(record: ClusterRecord, datacenter: DatacenterId): string | null;
   /** Rereads the record: membership may have changed. */

@@ -1,4 +1,5 @@
 // Reads the state of a live cluster that advice is based on.
+import type { KvorumError } from "@kvorum/base";
 import { type ClusterStatus, clusterFlagOf, linksFromStatus, needsPrimaryDown, type Situation } from "@kvorum/cluster";
 import { readWanSettings } from "./active-faults.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
@@ -13,7 +14,15 @@ export async function readSituation(
   const record = known.site.reread(known); // membership may have changed
   const disconnected = await record.site.findDisconnected?.(record);
   const status = await readStatusWithSlow(record, { disconnected, waitsForSlow });
-  return { ...situationOf(record, status, named), disconnected };
+  return { ...situationOf(record, status, named), disconnected, noRoute: await findNoRoute(record, status) };
+}
+
+/** The site is asked only if no datacenter has answered. */
+export async function findNoRoute(
+  record: ClusterRecord,
+  { datacenters }: ClusterStatus,
+): Promise<KvorumError | undefined> {
+  return datacenters.some(({ node }) => node !== null) ? undefined : await record.site.findNoRoute?.(record);
 }
 
 export function situationOf(record: ClusterRecord, status: ClusterStatus, named: string | undefined): Situation {

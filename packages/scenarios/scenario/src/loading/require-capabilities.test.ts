@@ -9,7 +9,7 @@ import { requireCapabilities } from "./require-capabilities.ts";
 const CONTAINERS = readComposeCluster(import.meta.dirname);
 const INSIDE: ClusterRecord = {
   ...CONTAINERS,
-  site: new ComposeSite({ project: "kvorum", wanNetwork: "kvorum_wan", side: "inside" }),
+  site: new ComposeSite({ project: "kvorum", wanNetwork: "kvorum_wan", side: "inside", command: "docker compose" }),
 };
 const PROCESSES: ClusterRecord = { ...CONTAINERS, site: PROCESS_SITE };
 const REMOTE: ClusterRecord = { ...CONTAINERS, site: HOST_SITE };
