@@ -1,6 +1,6 @@
 // The wait for the containers of a Compose cluster, and the commands that are suggested afterwards.
 import { setTimeout as delay } from "node:timers/promises";
-import { type ClusterRecord, type DatacenterRecord, isServing } from "@kvorum/launchers";
+import { type ClusterRecord, COMPOSE_CLUSTER, type DatacenterRecord, isServing } from "@kvorum/launchers";
 import { COMPOSE_START } from "../limits.ts";
 import type { NextCommands } from "../status/ready-block.ts";
 
@@ -10,6 +10,7 @@ export const COMPOSE_COMMANDS: NextCommands = {
   console: "npx kvorum console --cluster compose",
   lag: "npx kvorum run replication-lag --cluster compose",
   diagnose: (datacenters) => `${LOGS_COMMAND} ${datacenters.join(" ")}`,
+  cluster: COMPOSE_CLUSTER,
 };
 
 /**

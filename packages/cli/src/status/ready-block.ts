@@ -3,6 +3,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import { counted, formatCount, KvorumError } from "@kvorum/base";
+import { describeAdversary, describeInjectedFaults, regionsCutOff } from "@kvorum/cluster";
 import {
   type ClusterRecord,
   type DatacenterRecord,
@@ -11,6 +12,7 @@ import {
   type KvConnectUrls,
   LiveCluster,
   readClusterStatus,
+  readSituation,
 } from "@kvorum/launchers";
 import { hasDelayBegun } from "@kvorum/replica";
 import type { Column } from "@kvorum/report/table";
@@ -41,6 +43,8 @@ export interface NextCommands {
   /** Shows why these datacenters do not serve. */
   readonly diagnose: (datacenters: readonly string[]) => string;
   readonly stop?: string;
+  /** The value of --cluster, if commands need it. */
+  readonly cluster?: string | undefined;
 }
 
 type Data =
@@ -51,6 +55,7 @@ export async function describeReadyCluster(ready: ReadyCluster, paint: Paint): P
   const { record, serving, kvConnect, consoleUrl, commands } = ready;
   const data = await readData(record);
   const delayed = await awaitDelays(record);
+  const faults = await readFaults(record, commands.cluster);
   const regions = record.topology.regions.flatMap(({ region }) =>
     serving
       .filter((node) => node.region === region)
@@ -73,6 +78,7 @@ export async function describeReadyCluster(ready: ReadyCluster, paint: Paint): P
     ...(down.length === 0
       ? []
       : [paint.warning(`Not serving yet: ${down.join(", ")}. If that lasts, see: ${commands.diagnose(down)}`)]),
+    ...faults.map((fault) => paint.warning(fault)),
     ...describeDelays(delayed),
     "",
     formatTable(COLUMNS, rows, paint),
@@ -83,7 +89,15 @@ export async function describeReadyCluster(ready: ReadyCluster, paint: Paint): P
   ];
   const records = data.kind === "known" ? data.records : null;
   return {
-    document: { ok: true, regions, notServing: down, records, console: consoleUrl, accessToken: record.accessToken },
+    document: {
+      ok: true,
+      regions,
+      notServing: down,
+      faults,
+      records,
+      console: consoleUrl,
+      accessToken: record.accessToken,
+    },
     text: `${lines.join("\n")}\n`,
   };
 }
@@ -104,6 +118,22 @@ async function awaitDelays(record: ClusterRecord): Promise<Topology["regions"]> 
     }
     await delay(COMPOSE_START.pollMs);
   }
+}
+
+/** Containers that already ran keep their faults, such as those of a run that was killed. Each line ends with the command that removes it. */
+async function readFaults(record: ClusterRecord, named: string | undefined): Promise<readonly string[]> {
+  const situation = await readSituation(record, named, { waitsForSlow: true });
+  const { status, clusterFlag } = situation;
+  const injected = describeInjectedFaults(situation);
+  const healable = [
+    ...regionsCutOff(situation).map((region) => `${region} is cut off`),
+    ...(injected === null ? [] : [injected]),
+  ];
+  const bounds = new Set(status.datacenters.flatMap(({ node }) => node?.adversaryBoundMs ?? []));
+  return [
+    ...healable.map((fault) => `${fault} (npx kvorum fault heal${clusterFlag})`),
+    ...[...bounds].map((boundMs) => `${describeAdversary(boundMs)} (npx kvorum adversary off${clusterFlag})`),
+  ];
 }
 
 /** Closes its connections, so that the cluster is idle afterwards. */
