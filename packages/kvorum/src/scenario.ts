@@ -1,4 +1,6 @@
 // kvorum/scenario: the API for writing scenarios in TypeScript.
+import { warnOfDirectRun } from "./direct-run.ts";
+
 export {
   type CertificateSummary,
   defineScenario,
@@ -16,3 +18,5 @@ export {
   type WorkloadFunction,
   type WorkloadOperation,
 } from "@kvorum/scenario";
+
+warnOfDirectRun();
