@@ -5,6 +5,7 @@ import { commandsNamed, describeUsageError, findUnnoticedMistake } from "../advi
 import { findUnitNote } from "../input/duration-argument.ts";
 import { type CliContext, createCliContext, type ExitCode } from "./cli-context.ts";
 import { defaultToComposeCluster } from "./default-cluster.ts";
+import { expandHomePaths } from "./home-paths.ts";
 import { joinRegionList, resolveTopologyOption } from "./region-arguments.ts";
 import { reportError } from "./run-command.ts";
 
@@ -40,6 +41,7 @@ export async function runProgram(context: CliContext, program: Command, argv: re
     for (const note of unitNotes) {
       context.stderr.write(`${context.errorPaint.warning(note)}\n`);
     }
+    expandHomePaths(context, command);
     resolveTopologyOption(context, command);
     defaultToComposeCluster(context, command);
   });

@@ -16,7 +16,13 @@ import { awaitReady, needsOperator } from "../live/await-ready.ts";
 import { ClusterConnections } from "../live/cluster-connections.ts";
 import type { ClusterRecord, DatacenterRecord } from "../live/cluster-record.ts";
 import { saveFaults } from "../live/saved-faults.ts";
-import { type ClusterPlan, type ClusterSettings, createRecord, planCluster } from "./cluster-plan.ts";
+import {
+  type ClusterPlan,
+  type ClusterSettings,
+  createRecord,
+  excludeNewDataFromGit,
+  planCluster,
+} from "./cluster-plan.ts";
 import { clearStopping } from "./cluster-processes.ts";
 import { prepareProgram } from "./compiled-code.ts";
 import { followDataLink } from "./data-link.ts";
@@ -68,6 +74,9 @@ export async function launchCluster(options: LaunchOptions): Promise<LaunchedClu
   using _lock = lockDataDirectory(options);
   const plan = planCluster(options);
   requireOutputDirectory(plan.directory);
+  if (plan.keepsData && plan.earlier === null) {
+    await excludeNewDataFromGit(plan.directory);
+  }
   for (let attempt = 1; ; attempt++) {
     try {
       return await launchOnce(plan, options);

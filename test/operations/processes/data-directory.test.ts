@@ -1,0 +1,50 @@
+// Where `--data` puts a cluster, and what Git sees of it.
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { type UpDocument, Workplace } from "../../support/kvorum.ts";
+
+const TOPOLOGY = "{ name: one, primaryRegion: eastus, regions: [{ region: eastus, datacenters: [a] }] }";
+
+function git({ directory }: Workplace, ...words: readonly string[]): string {
+  return execFileSync("git", words, { cwd: directory, encoding: "utf8" });
+}
+
+function up(place: Workplace, ...words: readonly string[]): Promise<UpDocument> {
+  writeFileSync(join(place.directory, ".one.yaml"), TOPOLOGY);
+  return place.json("up", "--detach", "--topology", ".one.yaml", ...words);
+}
+
+test("--data: Git ignores a new or restored directory, until the user removes that rule", async () => {
+  await using place = new Workplace();
+  git(place, "init", "--quiet");
+  await up(place, "--data", "data");
+  await place.json("backup", "monday.backup");
+  await place.json("down");
+  await place.json("restore", "monday.backup", "--data", "restored", "--topology", ".one.yaml");
+  expect(git(place, "status", "--porcelain")).toBe("?? .one.yaml\n?? monday.backup\n");
+  rmSync(join(place.directory, "data", ".gitignore"));
+  await up(place, "--data", "data");
+  expect(git(place, "status", "--porcelain")).toContain("?? data/");
+});
+
+test("--data: the root of a repository is not ignored", async () => {
+  await using place = new Workplace();
+  git(place, "init", "--quiet");
+  await up(place, "--data", ".");
+  expect(git(place, "status", "--porcelain")).toContain(".one.yaml");
+});
+
+test("--data=~/x: is in the home directory, unless an earlier release has created ./~/x", async () => {
+  await using place = new Workplace();
+  const home = join(place.directory, "home");
+  vi.stubEnv("HOME", home);
+  vi.stubEnv("USERPROFILE", home);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect((await up(place, "--data=~/x")).cluster).toBe(join(home, "x"));
+  await place.json("down", "--cluster=~/x");
+  expect(existsSync(join(place.directory, "~"))).toBe(false);
+  mkdirSync(join(place.directory, "~", "x"), { recursive: true });
+  expect((await up(place, "--data=~/x")).cluster).toContain(join("~", "x"));
+});
