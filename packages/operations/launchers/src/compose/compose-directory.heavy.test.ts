@@ -93,6 +93,16 @@ test("compose directory: a named project excludes the containers of the others",
   expect(readComposeDirectory(shop, containers)).toMatchObject({ projects: ["two"], containers: [{ project: "two" }] });
 });
 
+test.for([
+  [`{ name: store, include: [${COMPOSE_FILE_NAME}] }`, "store"],
+  [`"name": 2027\ninclude: [${COMPOSE_FILE_NAME}]\nservices: { app: { ports: !reset [] } }`, "2027"],
+  [`name: store\ninclude: [${COMPOSE_FILE_NAME}]\nservices: [`, "store"],
+  [`name: \${NAME}\ninclude: [${COMPOSE_FILE_NAME}]`, "myshop"],
+] as const)("compose directory: without Compose, the including file %j gives the project %s", ([text, project]) => {
+  writeFileSync(join(shop, "compose.yaml"), text);
+  expect(readComposeDirectory(shop, []).project).toBe(project);
+});
+
 test("compose directory: an empty compose.kvorum.yaml gives a subdirectory its own cluster", () => {
   mkdirSync(join(shop, "web"));
   writeFileSync(join(shop, "web", COMPOSE_FILE_NAME), "");

@@ -5,6 +5,7 @@ import { existsSync } from "node:fs";
 import { basename, delimiter, dirname, join, resolve } from "node:path";
 import { KvorumError, shellWord } from "@kvorum/base";
 import { KVORUM_DIRECTORY } from "@kvorum/runtime/files";
+import { parseDocument } from "yaml";
 import { ENGINE_LOOKUP_TIMEOUT_MS } from "../limits.ts";
 import { isProject } from "../processes/project-address.ts";
 import { directoriesUpwards } from "../processes/started-clusters.ts";
@@ -227,13 +228,18 @@ function projectNamesOf(
   const includer = DEFAULT_FILES.map((name) => readIfPossible(join(path, name))).find((text) =>
     text.includes(fileName),
   );
-  const written = /^name:[ \t]*["']?([\w-]+)["']?[ \t]*(?:#.*)?\r?$/m.exec(includer ?? "")?.[1];
   const names = [
-    unlessRefused(defaultModel)?.project ?? written,
+    unlessRefused(defaultModel)?.project ?? findWrittenName(includer ?? ""),
     unlessRefused(declared)?.project,
     projectNameDefault(path),
   ];
   return names.filter((name) => name !== undefined);
+}
+
+/** Errors elsewhere in the file, and Compose's own tags such as `!reset`, do not matter. Only Compose can substitute variables. */
+function findWrittenName(text: string): string | undefined {
+  const name = parseDocument(text, { schema: "failsafe" }).get("name");
+  return typeof name === "string" && /^[\w-]+$/.test(name) ? name : undefined;
 }
 
 function chooseProject(
