@@ -15,6 +15,9 @@ if (name === undefined || name.startsWith("-")) {
   process.exit(2);
 }
 becomeOwnerOf(reports);
+if (isEngineCreated(project)) {
+  process.once("exit", explainReportLocation);
+}
 process.argv.splice(2, process.argv.length, "run", name, "--cluster", "compose", ...options);
 await import(programs.commandLine.href);
 
@@ -23,6 +26,23 @@ function adoptNewDirectory(directory) {
   const owner = statSync(project, { throwIfNoEntry: false });
   if (owner !== undefined && owner.uid !== 0 && statSync(directory).uid === 0 && readdirSync(directory).length === 0) {
     chownSync(directory, owner.uid, owner.gid);
+  }
+}
+
+/** An engine that does not have the project's directory creates it for the mounts, so it lacks even the Compose file. */
+function isEngineCreated(directory) {
+  try {
+    return readdirSync(directory).every((name) => name === reports);
+  } catch {
+    return false; // It is not mounted, or not readable.
+  }
+}
+
+function explainReportLocation() {
+  if (readdirSync(reports).length > 0) {
+    const compose = process.env.KVORUM_COMPOSE_COMMAND ?? "docker compose";
+    process.stderr.write(`./${reports} is on the Docker engine's host, which does not have your project's directory
+  to copy it here: ${compose} run --rm -T --entrypoint tar scenario -c ${reports} | tar -x\n`);
   }
 }
 
