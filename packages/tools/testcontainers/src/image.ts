@@ -47,7 +47,19 @@ export async function explainStartFailure(error: unknown, image: string): Promis
   }
   const message =
     image === IMAGE_DEFAULT
-      ? `image ${image} cannot be built from ${join(KVORUM_DIRECTORY, DOCKERFILE)}; without a registry set BASE_IMAGE`
+      ? describeBuildFailure(error)
       : `image ${image} is not on this machine and cannot be pulled; without KVORUM_IMAGE kvorum builds its own`;
   return new KvorumError("invalid_argument", message, { cause: error });
+}
+
+/** Advises only what is not set yet. Testcontainers pulls its own cleanup container, Ryuk, before any build. */
+export function describeBuildFailure(error: unknown): string {
+  const { BASE_IMAGE, TESTCONTAINERS_RYUK_DISABLED } = process.env;
+  const missing = [
+    ...(BASE_IMAGE === undefined ? ["BASE_IMAGE"] : []),
+    ...(TESTCONTAINERS_RYUK_DISABLED === "true" ? [] : ["TESTCONTAINERS_RYUK_DISABLED=true"]),
+  ];
+  const advice = missing.length === 0 ? "" : `; without a registry set ${missing.join(" and ")}`;
+  const cause = KvorumError.from(error).message.trim();
+  return `image ${IMAGE_DEFAULT} cannot be built from ${join(KVORUM_DIRECTORY, DOCKERFILE)}: ${cause}${advice}`;
 }
