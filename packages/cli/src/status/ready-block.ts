@@ -55,7 +55,8 @@ export async function describeReadyCluster(ready: ReadyCluster, paint: Paint): P
   const { record, serving, kvConnect, consoleUrl, commands } = ready;
   const data = await readData(record);
   const delayed = await awaitDelays(record);
-  const faults = await readFaults(record, commands.cluster);
+  // Nodes with a root token serve, and refuse their status.
+  const faults = await readFaults(record, commands.cluster).catch(() => null);
   const regions = record.topology.regions.flatMap(({ region }) =>
     serving
       .filter((node) => node.region === region)
@@ -78,7 +79,7 @@ export async function describeReadyCluster(ready: ReadyCluster, paint: Paint): P
     ...(down.length === 0
       ? []
       : [paint.warning(`Not serving yet: ${down.join(", ")}. If that lasts, see: ${commands.diagnose(down)}`)]),
-    ...faults.map((fault) => paint.warning(fault)),
+    ...(faults ?? ["The faults are unknown, since the status cannot be read."]).map((fault) => paint.warning(fault)),
     ...describeDelays(delayed),
     "",
     formatTable(COLUMNS, rows, paint),

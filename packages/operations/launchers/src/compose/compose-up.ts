@@ -167,7 +167,7 @@ export async function startContainers(
 /** For a cluster that this directory has just started. Another job may have started containers of the project during the build. */
 export async function claimCluster({ directory, project }: ComposeStart): Promise<void> {
   const { path, containers: earlier } = directory;
-  const own = listContainers(path, ENGINE_LOOKUP_TIMEOUT_MS).filter(
+  const own = listContainers(path).filter(
     (it) => it.project === project && (existsSync(it.directory) || earlier.some(({ name }) => name === it.name)),
   );
   await recordDataOwner({ project, path }, own);

@@ -3,7 +3,6 @@
 // the owner's path and id. A label on the containers would make `docker compose` and `kvorum compose up` recreate each other's.
 import { existsSync } from "node:fs";
 import { z } from "zod";
-import { ENGINE_LOOKUP_TIMEOUT_MS } from "../limits.ts";
 import { findDirectoryId } from "../processes/directory-id.ts";
 import { isSamePath } from "./canonical-path.ts";
 import { askProgram, runDocker } from "./docker.ts";
@@ -54,7 +53,8 @@ export async function forgetDataOwner(project: string): Promise<void> {
 /** The same path counts as the same directory, since a CI runner replaces its checkout between jobs. */
 export function findDataOwner({ project, path }: ProjectInDirectory): DataOwner | undefined {
   const inspect = ["docker", "volume", "inspect", "--format", "{{json .Labels}}", volumeOf(project)];
-  const { ok, output } = askProgram(inspect, path, ENGINE_LOOKUP_TIMEOUT_MS);
+  // Without a timeout, since a slow engine must not make a cluster seem to have no owner.
+  const { ok, output } = askProgram(inspect, path);
   const labels = labelsSchema.safeParse(ok ? JSON.parse(output.trim() || "null") : null).data;
   if (labels === undefined) {
     return undefined;
