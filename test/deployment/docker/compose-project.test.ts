@@ -155,10 +155,7 @@ test("compose: the guide's application is in two regions at once, at their dista
   });
   await mustRun(directory, `kvorum compose --topology one.yaml --port-offset 11100 > ${FILE}`);
   onTestFinished(async () => void (await mustRun(directory, "docker compose down -v -t 0 --rmi local")));
-  await mustRun(
-    directory,
-    "docker compose up -d --wait us-east-1-a ap-south-1-a; docker compose build app-virginia app-mumbai",
-  );
+  await mustRun(directory, "docker compose up -d --wait kvorum-console; docker compose build app-virginia app-mumbai");
   const [virginia, mumbai] = await Promise.all(
     ["app-virginia", "app-mumbai"].map(async (app) =>
       JSON.parse(await mustRun(directory, `docker compose run --rm -T ${app} 2> /dev/null`)),
