@@ -44,7 +44,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  await shell(running, `docker compose -f ${FILE} down -v -t 0`);
+  await shell(running, `docker compose -f ${FILE} down -v -t 0; docker volume rm --force ${NAME}_kvorum-directory`);
 });
 
 test.for([
