@@ -21,6 +21,7 @@ export { attachmentsOf, ComposeSite, EMPTY_DATA } from "./compose/compose-site.t
 export { advertisesOtherAddresses, mappedTargetOf } from "./compose/compose-targets.ts";
 export {
   type ComposeStart,
+  claimCluster,
   mustFindCompose,
   readConsoleState,
   requireEngine,
@@ -29,7 +30,7 @@ export {
   startContainers,
   startFileOf,
 } from "./compose/compose-up.ts";
-export { findOtherDataOwner, forgetDataOwner, recordDataOwner } from "./compose/data-owner.ts";
+export { findDataOwner, forgetDataOwner, recordDataOwner, releaseAdvice } from "./compose/data-owner.ts";
 export {
   type DirectoryCluster,
   type DirectoryClusters,
@@ -66,11 +67,11 @@ export { type KvConnectUrls, kvConnectUrlsOf } from "./live/kv-connect-urls.ts";
 export { liveClock } from "./live/live-clock.ts";
 export { NodeClocks } from "./live/node-clocks.ts";
 export type { NodeSettings } from "./live/node-settings.ts";
-export { readSituation, situationOf } from "./live/read-situation.ts";
+export { findNoRoute, readSituation, situationOf } from "./live/read-situation.ts";
 export { isServing } from "./live/serving.ts";
 export { SuspensionWatch } from "./live/suspension-watch.ts";
 export { LiveCluster } from "./live-cluster.ts";
-export { createRecord, listForeignFiles, planCluster } from "./processes/cluster-plan.ts";
+export { createRecord, excludeNewDataFromGit, listForeignFiles, planCluster } from "./processes/cluster-plan.ts";
 export { findProcess } from "./processes/cluster-processes.ts";
 export {
   type ClustersToStop,

@@ -31,6 +31,7 @@ function stoppedIn(project: string): Container {
     health: null,
     isDatacenter: true,
     isKvorum: true,
+    expectsOwner: true,
     volumes: [],
     networks: [],
     environment: { KVORUM_TOPOLOGY: REGIONS, KVORUM_ACCESS_TOKEN: "secret" },
@@ -90,6 +91,16 @@ test("compose directory: a named project excludes the containers of the others",
   expect(readComposeDirectory(shop, containers).containers).toEqual(containers);
   vi.stubEnv("COMPOSE_PROJECT_NAME", "two");
   expect(readComposeDirectory(shop, containers)).toMatchObject({ projects: ["two"], containers: [{ project: "two" }] });
+});
+
+test.for([
+  [`{ name: store, include: [${COMPOSE_FILE_NAME}] }`, "store"],
+  [`"name": 2027\ninclude: [${COMPOSE_FILE_NAME}]\nservices: { app: { ports: !reset [] } }`, "2027"],
+  [`name: store\ninclude: [${COMPOSE_FILE_NAME}]\nservices: [`, "store"],
+  [`name: \${NAME}\ninclude: [${COMPOSE_FILE_NAME}]`, "myshop"],
+] as const)("compose directory: without Compose, the including file %j gives the project %s", ([text, project]) => {
+  writeFileSync(join(shop, "compose.yaml"), text);
+  expect(readComposeDirectory(shop, []).project).toBe(project);
 });
 
 test("compose directory: an empty compose.kvorum.yaml gives a subdirectory its own cluster", () => {

@@ -5,6 +5,7 @@ import { existsSync } from "node:fs";
 import { basename, delimiter, dirname, join, resolve } from "node:path";
 import { KvorumError, shellWord } from "@kvorum/base";
 import { KVORUM_DIRECTORY } from "@kvorum/runtime/files";
+import { parseDocument } from "yaml";
 import { ENGINE_LOOKUP_TIMEOUT_MS } from "../limits.ts";
 import { isProject } from "../processes/project-address.ts";
 import { directoriesUpwards } from "../processes/started-clusters.ts";
@@ -21,6 +22,7 @@ import {
   resultOrRefusal,
   unlessRefused,
 } from "./compose-model.ts";
+import { findDataOwner } from "./data-owner.ts";
 import { type Container, listContainers } from "./engine-containers.ts";
 import { isPrintedFile, listPrintedFiles, listYamlFiles } from "./printed-file.ts";
 
@@ -73,11 +75,15 @@ export function readComposeDirectory(
   // Only Compose can substitute variables.
   const named = variable?.includes("$") ? unlessRefused(declared)?.project : variable;
   const names = named === undefined ? projectNamesOf(location, { file, declared }) : [named];
+  // A directory that does not exist here was moved, is that of the engine's host, or is in another job's container.
+  const unseen = ofKvorum.filter((it) => names.includes(it.project) && !existsSync(it.directory));
+  const ofOthers = [...new Set(unseen.map(({ project }) => project))].filter(
+    (project) => findDataOwner({ project, path })?.isHere === false,
+  );
   const containers = ofKvorum.filter((it) => {
     const isHere = [path, fileDirectory].some((here) => isSamePath(here, it.directory));
-    // A directory that is gone was renamed, or is that of the engine's host.
     return names.includes(it.project)
-      ? isHere || !existsSync(it.directory)
+      ? isHere || (unseen.includes(it) && !ofOthers.includes(it.project))
       : isHere && named === undefined && (namedFiles.length === 0 || isFromFiles(it, namedFiles));
   });
   return {
@@ -222,13 +228,18 @@ function projectNamesOf(
   const includer = DEFAULT_FILES.map((name) => readIfPossible(join(path, name))).find((text) =>
     text.includes(fileName),
   );
-  const written = /^name:[ \t]*["']?([\w-]+)["']?[ \t]*(?:#.*)?\r?$/m.exec(includer ?? "")?.[1];
   const names = [
-    unlessRefused(defaultModel)?.project ?? written,
+    unlessRefused(defaultModel)?.project ?? findWrittenName(includer ?? ""),
     unlessRefused(declared)?.project,
     projectNameDefault(path),
   ];
   return names.filter((name) => name !== undefined);
+}
+
+/** Errors elsewhere in the file, and Compose's own tags such as `!reset`, do not matter. Only Compose can substitute variables. */
+function findWrittenName(text: string): string | undefined {
+  const name = parseDocument(text, { schema: "failsafe" }).get("name");
+  return typeof name === "string" && /^[\w-]+$/.test(name) ? name : undefined;
 }
 
 function chooseProject(
