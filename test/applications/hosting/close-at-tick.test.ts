@@ -116,18 +116,33 @@ test.for(RUNTIMES)("%s: timers work at once after a close that is not awaited", 
   expect((await runTest(runtime, program)).result).toEqual(["tick", "the next test's stub"]);
 });
 
-test.for(RUNTIMES)("%s: a last tick that sleeps does not write to the next test's cluster", async (runtime) => {
-  const program = `routeOpenKv(cluster, { virtualTime: true });
+test.for(
+  RUNTIMES.flatMap(
+    (runtime) =>
+      [
+        [runtime, 500, true],
+        [runtime, 2_000, false],
+      ] as const,
+  ),
+)(
+  "%s: a last tick that sleeps %i ms does not write to the next test's cluster; it ends within the close: %s",
+  async ([runtime, sleepMs, ends]) => {
+    const program = `routeOpenKv(cluster, { virtualTime: true });
     const kv = await Deno.openKv(), realSleep = (await import("node:timers/promises")).setTimeout;
-    setInterval(async () => { await kv.set(["a"], 1); await sleep(500); await kv.set(["a"], 2); }, 1_000);
+    let hasEnded = false;
+    setInterval(async () => {
+      try { await kv.set(["a"], 1); await sleep(${sleepMs}); await kv.set(["a"], 2); } finally { hasEnded = true; }
+    }, 1_000);
     const next = await createCluster("local");
     await cluster.advance(1_000);
     await cluster.close();
+    const result = [hasEnded];
     routeOpenKv(next);
-    await realSleep(600);
-    const result = (await kv.get(["a"])).value`;
-  expect((await runTest(runtime, program)).result).toBeNull();
-});
+    await realSleep(${sleepMs} + 100);
+    result.push((await kv.get(["a"])).value)`;
+    expect((await runTest(runtime, program)).result).toEqual([ends, null]);
+  },
+);
 
 test.for(["node --test", "deno test -A --no-check"])(
   "%s passes and exits, with a job that is cut off and one that schedules its next run",

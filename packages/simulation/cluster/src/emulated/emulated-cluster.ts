@@ -248,6 +248,7 @@ export class EmulatedCluster extends FaultCalls<void> {
       kv[Symbol.dispose]();
     }
     await this.#cluster.close();
+    await this.testTime?.background.endOfSleeps();
     await endOfExpectedRefusals();
   }
 

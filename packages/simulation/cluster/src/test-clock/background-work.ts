@@ -20,6 +20,7 @@ interface Work {
 export class BackgroundWork {
   readonly #isWaiting: () => boolean;
   readonly #inFlight = new Set<Work>();
+  readonly #sleeps: Promise<void>[] = [];
   /** Of the code that runs in this tick. */
   #origin: Origin;
   /** Defined once the cluster closes. */
@@ -77,6 +78,15 @@ export class BackgroundWork {
   /** Such as a file operation. */
   trackLocal<T>(result: Promise<T>): Promise<T> {
     return this.#track(result, false);
+  }
+
+  /** One that began during the close, in real time. */
+  trackSleep(ended: Promise<void>): void {
+    this.#sleeps.push(ended);
+  }
+
+  async endOfSleeps(): Promise<void> {
+    await Promise.all(this.#sleeps);
   }
 
   startClosing(): void {
