@@ -59,6 +59,13 @@ for (const delayMs of [0, 2_000]) {
           { at: "5s", ...CUT_INDIA },
         ],
       },
+      "slows the link from the same time on": {
+        ...STEADY,
+        timeline: [
+          { at: "4s", fault: { kind: "restart", target: "ie-1" } },
+          { at: "4s", for: "6s", fault: { kind: "slow-link", a: US, b: INDIA, rttMs: 11_000 } },
+        ],
+      },
       "is active at the next write": {
         phases: [
           { name: "quiet", duration: "6s" },
@@ -121,4 +128,5 @@ test.for([
   expect(slowestMs).toBeGreaterThan(200);
   expect(last.peakLagMs).toBeGreaterThan(slowestMs - 50);
   expect(last.catchUpMs).toBeGreaterThan(100);
+  expect(last.peakExposure?.ageMs).toBeGreaterThan(200);
 });
