@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { basename, relative } from "node:path";
 import { isMainThread } from "node:worker_threads";
 import { shellWord } from "@kvorum/base";
+import { isPermitted } from "@kvorum/runtime";
 
 /** What `kvorum run` loads from a script. Importing the file to see its exports could run it a second time. */
 const SCENARIO_EXPORT = /^export\s+(?:const\s+scenario\b|\{[^}]*\bscenario\s*[,}])/m;
@@ -20,7 +21,7 @@ export function warnOfDirectRun(): void {
 
 function exportsScenario(path: string): boolean {
   try {
-    return SCENARIO_EXPORT.test(readFileSync(path, "utf8"));
+    return isPermitted({ name: "read", path }) && SCENARIO_EXPORT.test(readFileSync(path, "utf8"));
   } catch {
     return false; // With --eval, it is an ordinary argument.
   }

@@ -93,6 +93,15 @@ test("compose: after a plain docker compose up in an invisible checkout, the dat
   expect(checkouts.list()).toBe("");
 });
 
+test("compose down --volumes: removes the record of the owner after docker compose down -v", FULL, async () => {
+  const checkouts = new Checkouts();
+  const job = checkouts.jobIn(checkouts.create(ONE), { parent: "/builds/1", network: "host" });
+  await mustRun(job, `${UP}; kvorum compose ${OPTIONS} > ${FILE}; docker compose -f ${FILE} down -v`);
+  expect(checkouts.list()).toContain("kvorum-directory");
+  await mustRun(job, "kvorum compose down --volumes");
+  expect(checkouts.list()).toBe("");
+});
+
 test("compose: with another loopback than the engine's, commands name that cause and what works", SLOW, async () => {
   const checkouts = new Checkouts();
   const job = checkouts.jobIn(checkouts.create(ONE), { parent: "/workspaces" });

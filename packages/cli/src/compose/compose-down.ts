@@ -32,11 +32,14 @@ export async function composeDown(
   }
   await removeContainers(directory);
   const deleted = deletesData ? await removeVolumes(directory) : [];
-  for (const { project, containers: stopped } of withData) {
-    if (deletesData) {
+  for (const project of directory.projects) {
+    const place = { project, path: directory.path };
+    const cluster = withData.find((it) => it.project === project);
+    // `docker compose down -v` deletes the data, and leaves the record of its owner.
+    if (deletesData && (cluster !== undefined || findDataOwner(place)?.isHere)) {
       await forgetDataOwner(project);
-    } else if (stopped.length > 0) {
-      await recordDataOwner({ project, path: directory.path });
+    } else if (cluster !== undefined && cluster.containers.length > 0) {
+      await recordDataOwner(place);
     }
   }
   const origin = isSamePath(directory.path, context.directory) ? "" : ` of ${directory.path}`;
