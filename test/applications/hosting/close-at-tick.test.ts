@@ -14,8 +14,9 @@ const CASES = {
   "a tick during a call of the test": ["", "", 'await remote.advance(59_990); await kv.get(["a"])', 3],
   "a chain with a file": ["", "await files.readFile(import.meta.filename)", ADVANCE, 3],
   "a chain with a fetch": ['const url = await serve(() => "rate")', "await text(url)", ADVANCE, 3],
-  "a chain with a sleep": ["", "await sleep(1)", ADVANCE, 2],
-  "a chain with a sleep that outlasts the close": ["", "await sleep(500)", ADVANCE, 2],
+  "a chain with a sleep": ["", "await sleep(1)", ADVANCE, 3],
+  "a chain with a longer sleep": ["", "await sleep(500)", ADVANCE, 3],
+  "a chain with a sleep that outlasts the close": ["", "await sleep(2_000)", ADVANCE, 2],
   "a chain that cleans up": [
     "",
     'try { for (;;) await kv.get(["a"]); } finally { await kv.delete(["a"]); }',
@@ -143,6 +144,36 @@ test.for(
     expect((await runTest(runtime, program)).result).toEqual([ends, null]);
   },
 );
+
+test.for(RUNTIMES)("%s: a poller gets one more run, and none on the next test's cluster", async (runtime) => {
+  const program = `routeOpenKv(cluster, { virtualTime: true });
+    const kv = await Deno.openKv(), realSleep = (await import("node:timers/promises")).setTimeout;
+    let runs = 0;
+    const poll = async () => { runs++; await kv.set(["a"], 1).catch(() => {}); setTimeout(poll, 500); };
+    const next = await createCluster("local");
+    setTimeout(poll, 1_000);
+    await cluster.advance(1_000);
+    await cluster.close();
+    routeOpenKv(next);
+    await realSleep(600);
+    const result = [runs, (await kv.get(["a"])).value]`;
+  expect((await runTest(runtime, program)).result).toEqual([2, null]);
+});
+
+test.for(RUNTIMES)("%s: a close does not wait for a timeout that the last tick has cleared", async (runtime) => {
+  const program = `const realTimeout = setTimeout, result = [];
+    routeOpenKv(cluster, { virtualTime: true });
+    const kv = await Deno.openKv();
+    setInterval(async () => {
+      await kv.get(["a"]);
+      realTimeout(() => result.push("due"), 1_899);
+      const timeout = setTimeout(() => {}, 1_900);
+      await kv.get(["a"]).finally(() => clearTimeout(timeout));
+    }, 1_000);
+    await cluster.advance(1_000);
+    await cluster.close()`;
+  expect((await runTest(runtime, program)).result).toEqual([]);
+});
 
 test.for(["node --test", "deno test -A --no-check"])(
   "%s passes and exits, with a job that is cut off and one that schedules its next run",

@@ -248,7 +248,6 @@ export class EmulatedCluster extends FaultCalls<void> {
       kv[Symbol.dispose]();
     }
     await this.#cluster.close();
-    await this.testTime?.background.endOfSleeps();
     await endOfExpectedRefusals();
   }
 

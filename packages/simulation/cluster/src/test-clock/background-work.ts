@@ -17,10 +17,16 @@ interface Work {
   readonly isFetch: boolean;
 }
 
+/** In real time. */
+interface Sleep {
+  readonly endMs: number;
+  readonly isOver: () => boolean;
+}
+
 export class BackgroundWork {
   readonly #isWaiting: () => boolean;
   readonly #inFlight = new Set<Work>();
-  readonly #sleeps: Promise<void>[] = [];
+  readonly #sleeps: Sleep[] = [];
   /** Of the code that runs in this tick. */
   #origin: Origin;
   /** Defined once the cluster closes. */
@@ -80,13 +86,14 @@ export class BackgroundWork {
     return this.#track(result, false);
   }
 
-  /** One that began during the close, in real time. */
-  trackSleep(ended: Promise<void>): void {
-    this.#sleeps.push(ended);
+  /** One that begins during the close. */
+  trackSleep(sleep: Sleep): void {
+    this.#sleeps.push(sleep);
   }
 
-  async endOfSleeps(): Promise<void> {
-    await Promise.all(this.#sleeps);
+  /** When the last of those ends; -Infinity if none is pending. */
+  get sleepsEndMs(): number {
+    return this.#sleeps.reduce((lastMs, it) => (it.isOver() ? lastMs : Math.max(lastMs, it.endMs)), -Infinity);
   }
 
   startClosing(): void {

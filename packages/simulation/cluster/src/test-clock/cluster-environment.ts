@@ -14,7 +14,7 @@ import { ClusterClock } from "./cluster-clock.ts";
 import { expectRefusedCalls } from "./expected-rejections.ts";
 import { Fetches } from "./fetches.ts";
 import { CLOSE_WAIT_MAX, IMMEDIATES_AWAITED_MAX } from "./limits.ts";
-import { watchRealTimers } from "./real-timers.ts";
+import { isTimerOver, watchRealTimers } from "./real-timers.ts";
 import { warnOfStrandedIntervals } from "./stranded-intervals.ts";
 import type { TestCluster } from "./test-time.ts";
 import { findCurrentFetch } from "./tracked-fetch.ts";
@@ -48,7 +48,7 @@ export function hostOnClusterTime(cluster: TestCluster, ended: AbortSignal): voi
   const isApplication = (): boolean => !tracker.isOutside && !ended.aborted;
   const findRealWork = (): TestTracker | undefined => (isApplication() ? tracker : undefined);
   const applicationClock = exceptForFetch(clock, tracker);
-  const closingClock = createClosingClock((fired) => cluster.testTime?.background.trackSleep(fired));
+  const closingClock = createClosingClock(cluster);
   const findClosingClock = (): ApplicationClock | undefined =>
     cluster.testTime?.background.isCallerInterrupted === true ? closingClock : undefined;
   const findClock = (): ApplicationClock | undefined =>
@@ -98,27 +98,24 @@ function restoreFetch(cluster: TestCluster, found: typeof fetch): void {
 }
 
 /**
- * The real clock, for background work that continues during a close. The close awaits a short sleep, which may hold a module's lock.
+ * The real clock, for background work that continues during a close. The close awaits one short sleep, which may hold a module's lock.
  * A later timer must not keep the test's process alive, and the next routing cancels it, since its calls would go to that cluster.
  */
-function createClosingClock(onShortTimer: (fired: Promise<void>) => void): ApplicationClock {
+function createClosingClock({ testTime }: TestCluster): ApplicationClock {
   const { setTimeout, setInterval, clearTimeout } = globalThis;
   const start: ApplicationClock["timers"]["start"] = (kind, callback, delayMs) => {
-    const ended = Promise.withResolvers<void>();
     const fire = (): void => {
       expectRefusedCalls();
-      ended.resolve();
+      testTime?.background.resume({});
       callback();
     };
     const timer = (kind === "interval" ? setInterval : setTimeout)(fire, delayMs);
+    if (delayMs < CLOSE_WAIT_MAX.realMs) {
+      testTime?.background.trackSleep({ endMs: realTime.nowMs() + delayMs, isOver: () => isTimerOver(timer) });
+    }
     void HANDLE_ROUTER.changed.then(() => clearTimeout(timer));
     // It is a number in jsdom, and in earlier versions of Deno.
     realTime.setTimeout(() => timer.unref?.(), CLOSE_WAIT_MAX.realMs).unref();
-    if (delayMs < CLOSE_WAIT_MAX.realMs) {
-      // The application may clear its timer.
-      const limit = realTime.setTimeout(ended.resolve, CLOSE_WAIT_MAX.realMs);
-      onShortTimer(ended.promise.then(() => realTime.clearTimeout(limit)));
-    }
     return timer;
   };
   return { timers: { start, clear: () => false }, wallNowMs: realTime.wallNowMs, nowMs: realTime.nowMs };

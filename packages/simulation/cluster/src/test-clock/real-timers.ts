@@ -93,6 +93,6 @@ function watchImportedSleeps(find: FindListener, ended: AbortSignal): void {
 }
 
 /** Libraries keep unreferenced timers for housekeeping. */
-function isTimerOver(timer: unknown): boolean {
+export function isTimerOver(timer: unknown): boolean {
   return Object(timer)._destroyed === true || Object(timer).hasRef?.() === false;
 }

@@ -22,7 +22,7 @@ import { Causes } from "./causes.ts";
 import { IdleJumps } from "./idle-jumps.ts";
 import { IdleDetector } from "./idle-stretch.ts";
 import { JumpingClock } from "./jumping-clock.ts";
-import { CLOSE_WAIT_MAX } from "./limits.ts";
+import { CLOSE_SLEEP_MARGIN_MS, CLOSE_WAIT_MAX } from "./limits.ts";
 
 /** What an application's clock uses of an EmulatedCluster. */
 export interface TestCluster {
@@ -180,9 +180,19 @@ export class TestTime {
   close(): Promise<void> | undefined {
     if (this.#close === undefined) {
       this.background.startClosing();
-      this.#close = { finishing: this.#finishBackgroundWork() };
+      this.#close = { finishing: this.#finishBackgroundWork()?.then(() => this.#finishSleeps()) };
     }
     return this.#close.finishing;
+  }
+
+  /** Only once, since a job that schedules its next run has no end. */
+  async #finishSleeps(): Promise<void> {
+    const { sleepsEndMs } = this.background;
+    if (Number.isFinite(sleepsEndMs)) {
+      const waitMs = Math.max(0, sleepsEndMs - realTime.nowMs()) + CLOSE_SLEEP_MARGIN_MS;
+      await new Promise<void>((resolve) => realTime.setTimeout(resolve, waitMs));
+      await this.#finishBackgroundWork();
+    }
   }
 
   #finishBackgroundWork(): Promise<void> | undefined {
