@@ -130,3 +130,11 @@ test.for([
   expect(last.catchUpMs).toBeGreaterThan(100);
   expect(last.peakExposure?.ageMs).toBeGreaterThan(200);
 });
+
+test("recovery: includes the search for the new leader by a datacenter whose relay is down for longer", async () => {
+  const timeline = [
+    { at: "4s", for: "6s", fault: KILL_INDIA.fault },
+    { at: "4s", fault: { kind: "restart", target: "leader" } },
+  ];
+  expect((await run(0, { ...STEADY, timeline })).last.catchUpMs).toBeGreaterThan(100);
+});
