@@ -252,6 +252,20 @@ test("leader: a node that knows no leader is skipped for its neighbour", async (
   kv.close();
 });
 
+test("leader: without a direct path, its requests take the fastest one that works", async () => {
+  const cluster = createLedFrom("us-east4-a");
+  const kv = await open(cluster);
+  await vi.advanceTimersByTimeAsync(1_000);
+  cluster.at("us-east4-a").refuses = "no_leader";
+  await passing(kv.set(["a"], 1));
+  await vi.advanceTimersByTimeAsync(3_000);
+  const nearest = cluster.at("asia-southeast1-a").operationsReceived;
+  const before = nearest.length;
+  await passing(kv.set(["a"], 2));
+  expect(nearest.length).toBe(before + 1);
+  kv.close();
+});
+
 test("probes: a healthy cluster gets none, and they end once a failed path has recovered", async () => {
   const cluster = createLedFrom("us-east4-a");
   const kv = await open(cluster);

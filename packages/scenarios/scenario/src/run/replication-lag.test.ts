@@ -1,7 +1,7 @@
 // One run from the write to the gate. Each expected number follows from the link's round-trip time and the rates.
 import { mustExist } from "@kvorum/base";
 import { createSimCluster } from "@kvorum/sim-cluster";
-import { createTopology } from "@kvorum/wan";
+import { createTopology, withLag } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { loadScenario } from "./load-scenario.ts";
 import { runScenario } from "./run-scenario.ts";
@@ -60,4 +60,13 @@ test("a remote region lags by half a round trip, its reads show that, and only t
     `${REMOTE} replicationLagMs p50 < 90 ms`,
     `${REMOTE} replicationLagMs p50 > 110 ms`,
   ]);
+});
+
+test("the lag of a delayed region ends when it applies an entry, long after it has received and flushed it", async () => {
+  await using cluster = await createSimCluster({ topology: withLag(topology, 1_000), seed: 1 });
+  const { regions } = await runScenario({ scenario, cluster, command: "", version: "" });
+  const remote = regions.find(({ region }) => region === REMOTE);
+  expect(remote?.shipLagMs?.p50).toBeCloseTo(RTT_MS / 2, -1);
+  expect(remote?.durableLagMs?.p50).toBeCloseTo(RTT_MS / 2, -1);
+  expect(remote?.replicationLagMs?.p50).toBeCloseTo(1_000, -2);
 });
