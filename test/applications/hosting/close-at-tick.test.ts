@@ -175,6 +175,27 @@ test.for(RUNTIMES)("%s: a close does not wait for a timeout that the last tick h
   expect((await runTest(runtime, program)).result).toEqual([]);
 });
 
+test.for([
+  ["a listener", "void kv.listenQueue(handle)", "kv.enqueue(value)"],
+  [
+    "a watch",
+    'void (async () => { for await (const [{ value }] of kv.watch([["w"]])) value && handle(value); })()',
+    'kv.set(["w"], value)',
+  ],
+])("%s gets nothing after the last tick's sleep, and continues on the next cluster", async ([, consume, send]) => {
+  const program = `routeOpenKv(cluster, { virtualTime: true });
+    const kv = await Deno.openKv(), result = [], handle = (value) => result.push(value), send = (value) => ${send};
+    ${consume};
+    setInterval(async () => { await kv.get(["a"]); await sleep(200); await send("tick"); await kv.get(["a"]); }, 1_000);
+    await cluster.advance(1_000);
+    await cluster.close();
+    const next = await createCluster("local");
+    routeOpenKv(next, { virtualTime: true });
+    await send("next");
+    await next.advance(1_000)`;
+  expect((await runTest("node", program)).result).toEqual(["next"]);
+});
+
 test.for(["node --test", "deno test -A --no-check"])(
   "%s passes and exits, with a job that is cut off and one that schedules its next run",
   async (command) => {

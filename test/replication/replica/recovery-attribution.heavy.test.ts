@@ -131,7 +131,7 @@ test.for([
   expect(last.peakExposure?.ageMs).toBeGreaterThan(200);
 });
 
-test("recovery: includes the search for the new leader by a datacenter whose relay is down for longer", async () => {
+test("recovery: a datacenter that is down for longer does not hide the lag of its sibling", async () => {
   const timeline = [
     { at: "4s", for: "6s", fault: KILL_INDIA.fault },
     { at: "4s", fault: { kind: "restart", target: "leader" } },

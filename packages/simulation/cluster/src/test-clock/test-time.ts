@@ -10,7 +10,7 @@
 //             periods wait for it. Those of later periods may be its server's, and advance the clock (causes.ts).
 // background  Work that no code of the test awaits, such as the call of an interval's last tick (background-work.ts).
 import { addMs } from "@kvorum/base";
-import type { Operation, Outcome } from "@kvorum/kv";
+import { failedOutcome, type Operation, type Outcome } from "@kvorum/kv";
 import { realTime } from "@kvorum/runtime";
 import { LOOK_INTERVAL_MS } from "../simulated/limits.ts";
 import type { SimClientOptions } from "../simulated/sim-client.ts";
@@ -57,6 +57,8 @@ export class TestTime {
   #skipping: AbortController | undefined;
   #onCall: (() => (() => void) | undefined) | undefined;
   /** Defined once the cluster closes. */
+  /** False once a close waits for sleeps. It would not wait for those of a handler that starts then. */
+  #delivers = true;
   #close: { readonly finishing: Promise<void> | undefined } | undefined;
 
   constructor(cluster: SimCluster, time: VirtualTime) {
@@ -166,7 +168,10 @@ export class TestTime {
       try {
         // Watches and listeners end without an error.
         const isPoll = operation.kind === "watch" || operation.kind === "queue";
-        return this.#withTrueAge(await (isPoll ? submitted : this.background.trackCall(submitted)));
+        const outcome = await (isPoll ? submitted : this.background.trackCall(submitted));
+        return isPoll && !this.#delivers
+          ? failedOutcome("closed", "the cluster is closed")
+          : this.#withTrueAge(outcome);
       } finally {
         this.causes.resume(period);
         for (const end of ends) {
@@ -189,6 +194,7 @@ export class TestTime {
   async #finishSleeps(): Promise<void> {
     const { sleepsEndMs } = this.background;
     if (Number.isFinite(sleepsEndMs)) {
+      this.#delivers = false;
       const waitMs = Math.max(0, sleepsEndMs - realTime.nowMs()) + CLOSE_SLEEP_MARGIN_MS;
       await new Promise<void>((resolve) => realTime.setTimeout(resolve, waitMs));
       await this.#finishBackgroundWork();
