@@ -12,6 +12,7 @@ import type { Fields } from "./json-fields.ts";
 export const RELEASES = [
   { version: "0.8.0", commit: "09c7feb" },
   { version: "0.9.0", commit: "797c451b" },
+  { version: "0.10.0", commit: "be0c5b94" },
 ] as const;
 
 export interface Release {
