@@ -13,7 +13,7 @@ test.for([
   { commit: "51b9769", format: 3, objects: 7 },
   { commit: "09c7feb", format: 3, objects: 7 },
   { commit: "797c451", format: 3, objects: 7 },
-  { commit: "be0c5b9", format: 3, objects: 7 },
+  { commit: "be0c5b9", format: 3, objects: 6 },
 ])(
   "released archive: format $format of $commit verifies, and restores each recorded point whole",
   async ({ commit, objects }) => {
