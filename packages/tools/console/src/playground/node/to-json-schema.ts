@@ -5,4 +5,6 @@ export function createToJSONSchemaMethod(): () => never {
   };
 }
 
-export const createStandardJSONSchemaMethod: typeof createToJSONSchemaMethod = createToJSONSchemaMethod;
+export function createStandardJSONSchemaMethod(): () => never {
+  return createToJSONSchemaMethod();
+}
