@@ -1,6 +1,7 @@
 // An application's timers fire as often and in the same order as under fake timers, and its real work takes no time.
 // A mock of `fetch` may sleep or never answer, and the cluster may close at a tick.
 // The oracle is @sinonjs/fake-timers with a Map as the store, where real work is a resolved promise.
+// The clock waits only 2 s of real time for a fetch, so this file is not among those that get only spare CPU time.
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
