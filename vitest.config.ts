@@ -108,7 +108,7 @@ export default defineConfig({
         exclude: [
           ...QUICK_OUTSIDE_PACKAGES,
           HEAVY_FILES,
-          "test/*/{docker,simulated,chaos,processes,distance,browser,package,hosts,kubernetes,windows,arm,frameworks,releases}/**",
+          "test/*/{docker,isolated,simulated,chaos,processes,distance,browser,package,hosts,kubernetes,windows,arm,frameworks,releases}/**",
         ],
         ...sharedModules,
         ...processWorkers,
@@ -118,6 +118,8 @@ export default defineConfig({
         ...processWorkers,
         testTimeout: longTestTimeoutMs,
       }),
+      // A test's clock sees every socket of its process, also those that earlier files have left.
+      onBuiltPackage("isolated", processWorkers),
       // These two run alone, because they measure write outages and compare timings.
       onBuiltPackage("chaos", { fileParallelism: false, sequence: { groupOrder: 2 } }),
       onBuiltPackage("distance", { sequence: { groupOrder: 3 }, testTimeout: longTestTimeoutMs }),
