@@ -36,6 +36,16 @@ test("--data: the root of a repository is not ignored", async () => {
   expect(git(place, "status", "--porcelain")).toContain(".one.yaml");
 });
 
+test("--embedded=~/x: is the store that openKv() opens for that path", async () => {
+  await using place = new Workplace();
+  vi.stubEnv("HOME", join(place.directory, "home"));
+  vi.stubEnv("USERPROFILE", join(place.directory, "home"));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  writeFileSync(join(place.directory, "empty.ndjson"), "");
+  await place.json("import", "empty.ndjson", "--embedded=~/x");
+  expect([join("~", "x"), "home"].map((path) => existsSync(join(place.directory, path)))).toEqual([true, false]);
+});
+
 test("--data=~/x: is in the home directory, unless an earlier release has created ./~/x", async () => {
   await using place = new Workplace();
   const home = join(place.directory, "home");

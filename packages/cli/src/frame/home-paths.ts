@@ -6,11 +6,15 @@ import type { Command } from "commander";
 import type { CliContext } from "./cli-context.ts";
 
 const PATH_PLACEHOLDER = /<(?:dir|directory|file|file or name|path|backup)>$/;
+/** `openKv("~/x")` expands nothing, and the option must name the same store. */
+const STORE_OPTION = "--embedded";
 const HOME_PREFIX = /^~(?:\/|$)/;
 
 /** A path that exists as it is written stays, since earlier releases created it, and it may have data. */
 export function expandHomePaths({ directory }: CliContext, command: Command): void {
-  for (const option of command.options.filter(({ flags }) => PATH_PLACEHOLDER.test(flags))) {
+  for (const option of command.options.filter(
+    ({ flags, long }) => PATH_PLACEHOLDER.test(flags) && long !== STORE_OPTION,
+  )) {
     const path: unknown = command.getOptionValue(option.attributeName());
     if (typeof path === "string" && HOME_PREFIX.test(path) && !existsSync(resolve(directory, path))) {
       command.setOptionValue(option.attributeName(), join(homedir(), path.slice(1)));
