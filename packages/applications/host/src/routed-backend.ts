@@ -136,6 +136,7 @@ export class RoutedBackend implements KvBackend {
         hasOwnClock: true,
         pause: (durationMs, signal) =>
           Promise.race([this.#nextChange(), find()?.pause?.(durationMs, signal) ?? this.#nextChange()]),
+        demandTime: (signal) => find()?.demandTime?.(signal),
         wallNowMs: () => find()?.wallNowMs?.() ?? realTime.wallNowMs(),
         close: () => this.closeAfterCalls(),
       },

@@ -20,6 +20,8 @@ export interface CloseDeadline {
   readonly abandonsCalls: boolean;
   /** Sleeps on the backend's clock. */
   readonly pause: (durationMs: number, signal: AbortSignal) => Promise<void>;
+  /** See `Submitter.demandTime`. */
+  readonly demandTime: (signal: AbortSignal) => void;
 }
 
 /** One call of a queue handler. */
@@ -53,6 +55,8 @@ export class HandleLifecycle {
   #resumption: PromiseWithResolvers<void> | undefined;
   #gracefulClose: Promise<void> | undefined;
   #onClosed: (() => void) | undefined;
+  /** Set until the deadline. */
+  #onRunsChanged: (() => void) | undefined;
   /** Why a graceful close is incomplete. */
   #failure: KvorumError | undefined;
 
@@ -111,6 +115,7 @@ export class HandleLifecycle {
   handlerReturned(run: HandlerRun): void {
     for (const owner of [this, this.#client ?? this]) {
       owner.#runs?.delete(run);
+      owner.#onRunsChanged?.();
     }
   }
 
@@ -134,6 +139,7 @@ export class HandleLifecycle {
     const result = Promise.race([closed, resumed]);
     return AwaitedPromise.of(result, () => {
       caller.mayAwaitClose = true;
+      this.#onRunsChanged?.();
     });
   }
 
@@ -178,17 +184,31 @@ export class HandleLifecycle {
       this.#onClosed = resolve;
     });
     ended.abort();
-    // The callers of the last calls see their results first, since the program may exit next.
-    await new Promise<void>((resolve) => (SYSTEM_CLOCK.callAfterMicrotasks ?? SYSTEM_CLOCK.callSoon)(resolve));
+    // The program may exit next. So the callers of the last calls see their results first, and an unhandled rejection is reported.
+    await new Promise<void>((resolve) => SYSTEM_CLOCK.callSoon(resolve));
     if (this.#failure !== undefined) {
       throw this.#failure;
     }
   }
 
-  async #enforce({ timeoutMs, abandonsCalls, pause }: CloseDeadline, ended: AbortSignal): Promise<void> {
-    await pause(timeoutMs, ended);
+  get #mayWaitForItself(): boolean {
     const runs = [...(this.#runs ?? [])];
-    if (this.#status === "draining" && runs.length > 0 && runs.every(({ mayAwaitClose }) => mayAwaitClose)) {
+    return this.#status === "draining" && runs.length > 0 && runs.every(({ mayAwaitClose }) => mayAwaitClose);
+  }
+
+  async #enforce({ timeoutMs, abandonsCalls, pause, demandTime }: CloseDeadline, ended: AbortSignal): Promise<void> {
+    // Once only the deadline can end the wait, nothing else would advance a virtual clock.
+    const due = new AbortController();
+    this.#onRunsChanged = () => {
+      if (this.#mayWaitForItself) {
+        this.#onRunsChanged = undefined;
+        demandTime(due.signal);
+      }
+    };
+    await pause(timeoutMs, ended);
+    this.#onRunsChanged = undefined;
+    due.abort();
+    if (this.#mayWaitForItself) {
       this.#provideResumption().resolve();
       await pause(timeoutMs, ended);
     }

@@ -281,7 +281,12 @@ export class Kv {
     const timeoutMs = options?.timeoutMs ?? session.timeoutMs;
     assertTimeout(timeoutMs);
     const abandonsCalls = options?.timeoutMs !== undefined;
-    return session.lifecycle.closeGracefully({ timeoutMs, abandonsCalls, pause: session.pause.bind(session) });
+    return session.lifecycle.closeGracefully({
+      timeoutMs,
+      abandonsCalls,
+      pause: session.pause.bind(session),
+      demandTime: (signal) => session.submitter.demandTime?.(signal),
+    });
   }
 
   /** @internal The close() of Deno's own handles, after which calls in flight still complete. Idempotent. */

@@ -44,6 +44,8 @@ export interface Submitter {
    * clock that advances on demand need not advance for it.
    */
   pause?(durationMs: number, signal: AbortSignal): Promise<void>;
+  /** Makes a clock that advances on demand run until the signal is aborted. */
+  demandTime?(signal: AbortSignal): void;
   /** Whether a tool decides how fast `pause` runs. Its queue listeners then never wait for other listeners, whose clock may stand still. */
   readonly hasOwnClock?: boolean;
   /** The backend's wall time in integer ms since 1970, the base for times in writes. Default: the system clock. */

@@ -1,5 +1,6 @@
 import { promisify } from "node:util";
 import type { DenoKv } from "@kvorum/host/open-kv";
+import { openKv as openSdkKv } from "@kvorum/sdk";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { createCluster } from "../emulated/create-cluster.ts";
 import { installRoutedOpenKv, routeOpenKv } from "./route-open-kv.ts";
@@ -137,4 +138,16 @@ test("routeOpenKv: a cron job follows the virtual time of each routing, with ret
       stop.abort();
     }
   }
+});
+
+test("routeOpenKv: a handler that awaits the close of its handle continues", async () => {
+  await using cluster = await createCluster("local");
+  routeOpenKv(cluster);
+  const handle = await openSdkKv();
+  await handle.enqueue("stop");
+  await handle.listenQueue(async () => {
+    await handle.closeGracefully();
+    await handle.set(["stopped"], true);
+  });
+  expect((await kv.get(["stopped"])).value).toBe(true);
 });

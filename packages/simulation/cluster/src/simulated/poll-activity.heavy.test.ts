@@ -41,3 +41,26 @@ test("virtual time: advances until a watched key expires", async () => {
   expect((await reader.read()).value).toMatchObject([{ value: "mine" }]);
   expect((await reader.read()).value).toMatchObject([{ value: null }]);
 });
+
+test("virtual time: advances to the deadline of a close once every running handler awaits it", async () => {
+  await using cluster = await createCluster("local");
+  const [kv, other] = [cluster.client("local"), cluster.client("local")];
+  await kv.atomic().enqueue("stop").enqueue("work").commit();
+  const [closed, working] = [Promise.withResolvers<void>(), Promise.withResolvers<number>()];
+  void kv.listenQueue(async (message) => {
+    if (message === "work") {
+      working.resolve(await driftMs(cluster));
+    } else {
+      await setImmediate();
+      await kv.closeGracefully();
+      await kv.set(["stopped"], true);
+      closed.resolve(kv.closeGracefully());
+    }
+  });
+  expect(await working.promise).toBe(0);
+  const startMs = cluster.nowMs;
+  await closed.promise;
+  await kv.closeGracefully();
+  expect(Math.round((cluster.nowMs - startMs) / 1_000)).toBe(5);
+  expect((await other.get(["stopped"])).value).toBe(true);
+});
