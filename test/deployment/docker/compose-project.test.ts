@@ -59,6 +59,14 @@ test.for([
   expect(await mustRun(running, "kvorum status --cluster compose")).toContain("1 of 1 datacenters up");
 });
 
+test("compose up: gives the command that frees the ports of another project's cluster", async () => {
+  const directory = await createProject(join(root, "next-job"));
+  expect(await shell(directory, `kvorum compose up --topology one.yaml --port-offset ${PORT_OFFSET}`)).toEqual({
+    exitCode: 3,
+    output: expect.stringContaining(`docker stop ${NAME}-a-1 ${NAME}-kvorum-console-1, or move the ports`),
+  });
+});
+
 test("compose: after the directory is renamed, the printed remedy leads to the same cluster", async () => {
   const renamed = join(root, "first", "renamed");
   renameSync(running, renamed);

@@ -115,11 +115,18 @@ function mustFindPort(
 
 function takenPortAdvice(holder: Container, others: readonly Container[]): string {
   const { project, directory, isDatacenter } = holder;
-  const cluster = others.filter((it) => it.project === project && it.isDatacenter && it.ports.length > 0);
-  const isOfCluster = isDatacenter && project !== "";
-  const names = (isOfCluster ? cluster : [holder]).map(({ name }) => name).join(" ");
-  const startNew = `docker stop ${names}, or ${movePortsAdvice(others)}\nthen: ${COMPOSE_UP}`;
-  return isOfCluster && !existsSync(directory) ? `${renamedAdvice(project)}\nelse: ${startNew}` : startNew;
+  const startNew = `${stopCommandOf(holder, others)}, or ${movePortsAdvice(others)}\nthen: ${COMPOSE_UP}`;
+  return isDatacenter && project !== "" && !existsSync(directory)
+    ? `${renamedAdvice(project)}\nelse: ${startNew}`
+    : startNew;
+}
+
+/** Frees the holder's ports, and those of the rest of its cluster, which would conflict next. */
+export function stopCommandOf(holder: Container, others: readonly Container[]): string {
+  const { project, isKvorum } = holder;
+  const cluster = others.filter((it) => it.project === project && it.isKvorum && it.ports.length > 0);
+  const names = (isKvorum && project !== "" ? cluster : [holder]).map(({ name }) => name);
+  return `docker stop ${names.toSorted().join(" ")}`;
 }
 
 /** For a cluster whose directory is gone. */

@@ -8,7 +8,7 @@ import { KvorumError } from "@kvorum/base";
 import { datacentersOf, type Topology } from "@kvorum/wan";
 import { ENGINE_LOOKUP_TIMEOUT_MS } from "../limits.ts";
 import { isSamePath } from "./canonical-path.ts";
-import { PORT_OFFSETS, renamedAdvice } from "./compose-addresses.ts";
+import { PORT_OFFSETS, renamedAdvice, stopCommandOf } from "./compose-addresses.ts";
 import { type ComposeDirectory, mustResolve, REPOSITORY_FILE } from "./compose-directory.ts";
 import { COMPOSE_FILE_NAME, CONSOLE_SERVICE, CONSOLE_URL_FILE, digestOf, hostPortsOf } from "./compose-file.ts";
 import { findDefaultModel, topologyOf, unlessRefused } from "./compose-model.ts";
@@ -107,11 +107,12 @@ export async function requireFreePorts(
   const busy = await Promise.all(PORT_OFFSETS.map(findBusy));
   const free = PORT_OFFSETS.find((_, i) => busy[i] === undefined);
   const ifRenamed = holder?.isKvorum && !existsSync(holder.directory) ? `${renamedAdvice(holder.project)}\nelse: ` : "";
+  const stop = holder === undefined ? "stop that" : stopCommandOf(holder, directory.foreign);
   throw new KvorumError(
     "port_busy",
     `cannot publish port ${port}: ${holder === undefined ? "another program" : `container ${holder.name}`} uses it${origin}`,
     {
-      remedy: `${ifRenamed}stop that, or ${free === undefined ? "choose another --port-offset" : `move the ports: ${retry(free)}`}`,
+      remedy: `${ifRenamed}${stop}, or ${free === undefined ? "choose another --port-offset" : `move the ports: ${retry(free)}`}`,
     },
   );
 }
