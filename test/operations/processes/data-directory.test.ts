@@ -43,7 +43,9 @@ test("--embedded=~/x: is the store that openKv() opens for that path", async () 
   onTestFinished(() => void vi.unstubAllEnvs());
   writeFileSync(join(place.directory, "empty.ndjson"), "");
   await place.json("import", "empty.ndjson", "--embedded=~/x");
-  expect([join("~", "x"), "home"].map((path) => existsSync(join(place.directory, path)))).toEqual([true, false]);
+  await place.json("backup", "x.backup", "--embedded=~/x");
+  await place.json("restore", "x.backup", "--embedded", "--data=~/y");
+  expect(["~/x", "~/y", "home"].filter((path) => existsSync(join(place.directory, path)))).toEqual(["~/x", "~/y"]);
 });
 
 test("--data=~/x: is in the home directory, unless an earlier release has created ./~/x", async () => {

@@ -6,14 +6,15 @@ import type { Command } from "commander";
 import type { CliContext } from "./cli-context.ts";
 
 const PATH_PLACEHOLDER = /<(?:dir|directory|file|file or name|path|backup)>$/;
-/** `openKv("~/x")` expands nothing, and the option must name the same store. */
-const STORE_OPTION = "--embedded";
+/** `openKv("~/x")` expands nothing, and with --embedded these must name the same store. */
+const STORE_OPTIONS = ["--embedded", "--data"];
 const HOME_PREFIX = /^~(?:\/|$)/;
 
 /** A path that exists as it is written stays, since earlier releases created it, and it may have data. */
 export function expandHomePaths({ directory }: CliContext, command: Command): void {
+  const literal = command.getOptionValue("embedded") === undefined ? [] : STORE_OPTIONS;
   for (const option of command.options.filter(
-    ({ flags, long }) => PATH_PLACEHOLDER.test(flags) && long !== STORE_OPTION,
+    ({ flags, long = "" }) => PATH_PLACEHOLDER.test(flags) && !literal.includes(long),
   )) {
     const path: unknown = command.getOptionValue(option.attributeName());
     if (typeof path === "string" && HOME_PREFIX.test(path) && !existsSync(resolve(directory, path))) {
