@@ -20,7 +20,8 @@ export interface CloseDeadline {
   readonly abandonsCalls: boolean;
   /** Sleeps on the backend's clock. */
   readonly pause: (durationMs: number, signal: AbortSignal) => Promise<void>;
-  /** See `Submitter.demandTime`. */
+  /** These two are the submitter's. */
+  readonly hasOwnClock: boolean;
   readonly demandTime: (signal: AbortSignal) => void;
 }
 
@@ -185,7 +186,9 @@ export class HandleLifecycle {
     });
     ended.abort();
     // The program may exit next. So the callers of the last calls see their results first, and an unhandled rejection is reported.
-    await new Promise<void>((resolve) => SYSTEM_CLOCK.callSoon(resolve));
+    // That takes an iteration of the event loop, during which a tool's clock would run on.
+    const { callSoon, callAfterMicrotasks = callSoon } = SYSTEM_CLOCK;
+    await new Promise<void>((resolve) => (deadline.hasOwnClock ? callAfterMicrotasks : callSoon)(resolve));
     if (this.#failure !== undefined) {
       throw this.#failure;
     }
@@ -197,7 +200,7 @@ export class HandleLifecycle {
   }
 
   async #enforce({ timeoutMs, abandonsCalls, pause, demandTime }: CloseDeadline, ended: AbortSignal): Promise<void> {
-    // Once only the deadline can end the wait, nothing else would advance a virtual clock.
+    // If only the deadline can end the wait, nothing else would advance a virtual clock.
     const due = new AbortController();
     this.#onRunsChanged = () => {
       if (this.#mayWaitForItself) {

@@ -285,6 +285,7 @@ export class Kv {
       timeoutMs,
       abandonsCalls,
       pause: session.pause.bind(session),
+      hasOwnClock: session.submitter.hasOwnClock === true,
       demandTime: (signal) => session.submitter.demandTime?.(signal),
     });
   }

@@ -151,3 +151,19 @@ test("routeOpenKv: a handler that awaits the close of its handle continues", asy
   });
   expect((await kv.get(["stopped"])).value).toBe(true);
 });
+
+test("virtualTime: a graceful close resolves when its last job ends, not when the test's wait does", async () => {
+  await using cluster = await createCluster("local");
+  routeOpenKv(cluster, { virtualTime: true });
+  const handle = await openSdkKv();
+  const started = Promise.withResolvers<number>();
+  await handle.enqueue("job");
+  void handle.listenQueue(() => {
+    started.resolve(Date.now());
+    return new Promise((resolve) => setTimeout(resolve, 1_000));
+  });
+  const startMs = await started.promise;
+  const closedAfterMs = handle.closeGracefully().then(() => Date.now() - startMs);
+  await cluster.advance(10_000);
+  expect(await closedAfterMs).toBeLessThan(1_100);
+});

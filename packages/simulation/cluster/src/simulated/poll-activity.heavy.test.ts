@@ -64,3 +64,17 @@ test("virtual time: advances to the deadline of a close once every running handl
   expect(Math.round((cluster.nowMs - startMs) / 1_000)).toBe(5);
   expect((await other.get(["stopped"])).value).toBe(true);
 });
+
+test("virtual time: stands still during the I/O of a handler that reacts to a close without awaiting it", async () => {
+  await using cluster = await createCluster("local");
+  const kv = cluster.client("local");
+  await kv.enqueue("stop");
+  const events: unknown[] = [];
+  const closed = Promise.withResolvers<unknown>();
+  void kv.listenQueue(async () => {
+    closed.resolve(kv.closeGracefully().then(() => events.push("closed")));
+    events.push(await driftMs(cluster));
+  });
+  await closed.promise;
+  expect(events).toEqual([0, "closed"]);
+});
