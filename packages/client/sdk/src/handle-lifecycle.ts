@@ -58,6 +58,7 @@ export class HandleLifecycle {
   #onClosed: (() => void) | undefined;
   /** Set until the deadline. */
   #onRunsChanged: (() => void) | undefined;
+  #hasCallFailedDuringClose = false;
   /** Why a graceful close is incomplete. */
   #failure: KvorumError | undefined;
 
@@ -99,7 +100,7 @@ export class HandleLifecycle {
   /** Delays a graceful close until `call` settles. */
   trackCall<T>(call: Promise<T>): Promise<T> {
     this.#count(1, 0);
-    call.then(this.#onCallSettled, this.#onCallSettled);
+    call.then(this.#onCallSettled, this.#onCallFailed);
     return call;
   }
 
@@ -185,10 +186,11 @@ export class HandleLifecycle {
       this.#onClosed = resolve;
     });
     ended.abort();
-    // The program may exit next. So the callers of the last calls see their results first, and an unhandled rejection is reported.
-    // That takes an iteration of the event loop, during which a tool's clock would run on.
+    // The program may exit next, so the callers of the last calls see their results first. Reporting an unhandled rejection takes an
+    // iteration of the event loop. A tool's clock would run on during it, so there it is spent only after a failure.
+    const skipsIteration = deadline.hasOwnClock && !this.#hasCallFailedDuringClose;
     const { callSoon, callAfterMicrotasks = callSoon } = SYSTEM_CLOCK;
-    await new Promise<void>((resolve) => (deadline.hasOwnClock ? callAfterMicrotasks : callSoon)(resolve));
+    await new Promise<void>((resolve) => (skipsIteration ? callAfterMicrotasks : callSoon)(resolve));
     if (this.#failure !== undefined) {
       throw this.#failure;
     }
@@ -238,6 +240,13 @@ export class HandleLifecycle {
   }
 
   readonly #onCallSettled = (): void => this.#count(-1, 0);
+
+  readonly #onCallFailed = (): void => {
+    for (const owner of [this, this.#client ?? this]) {
+      owner.#hasCallFailedDuringClose ||= owner.#gracefulClose !== undefined;
+    }
+    this.#onCallSettled();
+  };
 
   #count(calls: number, handlers: number): void {
     this.#calls += calls;
