@@ -160,7 +160,7 @@ test("virtualTime: a graceful close resolves when its last job ends, not when th
   await handle.enqueue("job");
   void handle.listenQueue(() => {
     started.resolve(Date.now());
-    return new Promise((resolve) => setTimeout(resolve, 1_000));
+    return cluster.advance(1_000);
   });
   const startMs = await started.promise;
   const closedAfterMs = handle.closeGracefully().then(() => Date.now() - startMs);
