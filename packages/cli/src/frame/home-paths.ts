@@ -6,7 +6,7 @@ import type { Command } from "commander";
 import type { CliContext } from "./cli-context.ts";
 
 const PATH_PLACEHOLDER = /<(?:dir|directory|file|file or name|path|backup)>$/;
-/** `openKv("~/x")` expands nothing, and with --embedded these must name the same store. */
+/** The options that give an embedded store's path. They keep a tilde, because `openKv("~/x")` does too. */
 const STORE_OPTIONS = ["--embedded", "--data"];
 const HOME_PREFIX = /^~(?:\/|$)/;
 

@@ -20,8 +20,9 @@ export interface CloseDeadline {
   readonly abandonsCalls: boolean;
   /** Sleeps on the backend's clock. */
   readonly pause: (durationMs: number, signal: AbortSignal) => Promise<void>;
-  /** These two are the submitter's. */
+  /** See `Submitter.hasOwnClock`. */
   readonly hasOwnClock: boolean;
+  /** See `Submitter.demandTime`. */
   readonly demandTime: (signal: AbortSignal) => void;
 }
 
@@ -56,7 +57,7 @@ export class HandleLifecycle {
   #resumption: PromiseWithResolvers<void> | undefined;
   #gracefulClose: Promise<void> | undefined;
   #onClosed: (() => void) | undefined;
-  /** Set until the deadline. */
+  /** Called when a handler returns or awaits the close. Set only while a close waits for its deadline. */
   #onRunsChanged: (() => void) | undefined;
   #hasCallFailedDuringClose = false;
   /** Why a graceful close is incomplete. */
@@ -187,7 +188,7 @@ export class HandleLifecycle {
     });
     ended.abort();
     // The program may exit next, so the callers of the last calls see their results first. Reporting an unhandled rejection takes an
-    // iteration of the event loop. A tool's clock would run on during it, so there it is spent only after a failure.
+    // iteration of the event loop. A simulated clock would advance meanwhile, so its clients wait for one only if a call has failed.
     const skipsIteration = deadline.hasOwnClock && !this.#hasCallFailedDuringClose;
     const { callSoon, callAfterMicrotasks = callSoon } = SYSTEM_CLOCK;
     await new Promise<void>((resolve) => (skipsIteration ? callAfterMicrotasks : callSoon)(resolve));

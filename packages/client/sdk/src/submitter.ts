@@ -44,7 +44,7 @@ export interface Submitter {
    * clock that advances on demand need not advance for it.
    */
   pause?(durationMs: number, signal: AbortSignal): Promise<void>;
-  /** The program may be waiting for a pause. Unless the signal is aborted soon, a clock that advances on demand runs until it is. */
+  /** Asks a clock that advances on demand to run until the signal is aborted. The clock may first allow time for real I/O. */
   demandTime?(signal: AbortSignal): void;
   /** Whether a tool decides how fast `pause` runs. Its queue listeners then never wait for other listeners, whose clock may stand still. */
   readonly hasOwnClock?: boolean;
