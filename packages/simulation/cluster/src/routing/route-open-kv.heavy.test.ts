@@ -1,8 +1,10 @@
 import { promisify } from "node:util";
 import type { DenoKv } from "@kvorum/host/open-kv";
+import { realTime } from "@kvorum/runtime";
 import { openKv as openSdkKv } from "@kvorum/sdk";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { createCluster } from "../emulated/create-cluster.ts";
+import { REAL_WORK_BEFORE_DEADLINE_MS } from "../simulated/limits.ts";
 import { installRoutedOpenKv, routeOpenKv } from "./route-open-kv.ts";
 
 installRoutedOpenKv();
@@ -150,6 +152,25 @@ test("routeOpenKv: a handler that awaits the close of its handle continues", asy
     await handle.set(["stopped"], true);
   });
   expect((await kv.get(["stopped"])).value).toBe(true);
+});
+
+test("routeOpenKv: a cluster that closes while a handler awaits the close of its handle leaves no timer", async () => {
+  const [started, cleared] = [vi.spyOn(realTime, "setTimeout"), vi.spyOn(realTime, "clearTimeout")];
+  onTestFinished(() => void vi.restoreAllMocks());
+  const cluster = await createCluster("local");
+  routeOpenKv(cluster);
+  const handle = await openSdkKv();
+  await handle.enqueue("stop");
+  await new Promise<void>((resolve) => {
+    void handle.listenQueue(() => {
+      resolve();
+      return handle.closeGracefully().catch(() => undefined);
+    });
+  });
+  await cluster.close();
+  const index = started.mock.calls.findLastIndex(([, delayMs]) => delayMs === REAL_WORK_BEFORE_DEADLINE_MS);
+  expect(index).not.toBe(-1);
+  expect(cleared.mock.calls.flat().includes(started.mock.results[index]?.value)).toBe(true);
 });
 
 test("virtualTime: a graceful close resolves when its last job ends, not when the test's wait does", async () => {
