@@ -137,6 +137,12 @@ export class RoutedBackend implements KvBackend {
         pause: (durationMs, signal) =>
           Promise.race([this.#nextChange(), find()?.pause?.(durationMs, signal) ?? this.#nextChange()]),
         demandTime: (signal) => find()?.demandTime?.(signal),
+        // Not `find()`: the handle may be closed by now.
+        suspendTimeDuring: (work) => {
+          for (const kv of this.#targets.values()) {
+            Kv.partsOf(kv).submitter.suspendTimeDuring?.(work);
+          }
+        },
         wallNowMs: () => find()?.wallNowMs?.() ?? realTime.wallNowMs(),
         close: () => this.closeAfterCalls(),
       },

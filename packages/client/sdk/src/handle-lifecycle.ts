@@ -20,8 +20,8 @@ export interface CloseDeadline {
   readonly abandonsCalls: boolean;
   /** Sleeps on the backend's clock. */
   readonly pause: (durationMs: number, signal: AbortSignal) => Promise<void>;
-  /** See `Submitter.hasOwnClock`. */
-  readonly hasOwnClock: boolean;
+  /** See `Submitter.suspendTimeDuring`. */
+  readonly suspendTimeDuring: (work: Promise<void>) => void;
   /** See `Submitter.demandTime`. */
   readonly demandTime: (signal: AbortSignal) => void;
 }
@@ -59,7 +59,6 @@ export class HandleLifecycle {
   #onClosed: (() => void) | undefined;
   /** Called when a handler returns or awaits the close. Set only while a close waits for its deadline. */
   #onRunsChanged: (() => void) | undefined;
-  #hasCallFailedDuringClose = false;
   /** Why a graceful close is incomplete. */
   #failure: KvorumError | undefined;
 
@@ -101,7 +100,7 @@ export class HandleLifecycle {
   /** Delays a graceful close until `call` settles. */
   trackCall<T>(call: Promise<T>): Promise<T> {
     this.#count(1, 0);
-    call.then(this.#onCallSettled, this.#onCallFailed);
+    call.then(this.#onCallSettled, this.#onCallSettled);
     return call;
   }
 
@@ -188,10 +187,10 @@ export class HandleLifecycle {
     });
     ended.abort();
     // The program may exit next, so the callers of the last calls see their results first. Reporting an unhandled rejection takes an
-    // iteration of the event loop. A simulated clock would advance meanwhile, so its clients wait for one only if a call has failed.
-    const skipsIteration = deadline.hasOwnClock && !this.#hasCallFailedDuringClose;
-    const { callSoon, callAfterMicrotasks = callSoon } = SYSTEM_CLOCK;
-    await new Promise<void>((resolve) => (skipsIteration ? callAfterMicrotasks : callSoon)(resolve));
+    // iteration of the event loop, during which a virtual clock would otherwise run ahead.
+    const iteration = new Promise<void>((resolve) => SYSTEM_CLOCK.callSoon(resolve));
+    deadline.suspendTimeDuring(iteration);
+    await iteration;
     if (this.#failure !== undefined) {
       throw this.#failure;
     }
@@ -241,13 +240,6 @@ export class HandleLifecycle {
   }
 
   readonly #onCallSettled = (): void => this.#count(-1, 0);
-
-  readonly #onCallFailed = (): void => {
-    for (const owner of [this, this.#client ?? this]) {
-      owner.#hasCallFailedDuringClose ||= owner.#gracefulClose !== undefined;
-    }
-    this.#onCallSettled();
-  };
 
   #count(calls: number, handlers: number): void {
     this.#calls += calls;

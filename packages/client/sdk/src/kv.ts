@@ -285,7 +285,7 @@ export class Kv {
       timeoutMs,
       abandonsCalls,
       pause: session.pause.bind(session),
-      hasOwnClock: session.submitter.hasOwnClock === true,
+      suspendTimeDuring: (work) => session.submitter.suspendTimeDuring?.(work),
       demandTime: (signal) => session.submitter.demandTime?.(signal),
     });
   }

@@ -46,6 +46,8 @@ export interface Submitter {
   pause?(durationMs: number, signal: AbortSignal): Promise<void>;
   /** Asks a clock that advances on demand to run until the signal is aborted. The clock may first allow time for real I/O. */
   demandTime?(signal: AbortSignal): void;
+  /** Stops a virtual clock until `work`, which takes real time, settles. May be called after `close`. */
+  suspendTimeDuring?(work: Promise<void>): void;
   /** Whether a tool decides how fast `pause` runs. Its queue listeners then never wait for other listeners, whose clock may stand still. */
   readonly hasOwnClock?: boolean;
   /** The backend's wall time in integer ms since 1970, the base for times in writes. Default: the system clock. */

@@ -1,7 +1,7 @@
 import { promisify } from "node:util";
 import type { DenoKv } from "@kvorum/host/open-kv";
 import { realTime } from "@kvorum/runtime";
-import { openKv as openSdkKv } from "@kvorum/sdk";
+import { KvU64, openKv as openSdkKv } from "@kvorum/sdk";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { createCluster } from "../emulated/create-cluster.ts";
 import { REAL_WORK_BEFORE_DEADLINE_MS } from "../simulated/limits.ts";
@@ -173,18 +173,23 @@ test("routeOpenKv: a cluster that closes while a handler awaits the close of its
   expect(cleared.mock.calls.flat().includes(started.mock.results[index]?.value)).toBe(true);
 });
 
-test("virtualTime: a graceful close resolves when its last job ends, not when the test's wait does", async () => {
-  await using cluster = await createCluster("local");
-  routeOpenKv(cluster, { virtualTime: true });
-  const handle = await openSdkKv();
-  const started = Promise.withResolvers<number>();
-  await handle.enqueue("job");
-  void handle.listenQueue(() => {
-    started.resolve(Date.now());
-    return cluster.advance(1_000);
-  });
-  const startMs = await started.promise;
-  const closedAfterMs = handle.closeGracefully().then(() => Date.now() - startMs);
-  await cluster.advance(10_000);
-  expect(await closedAfterMs).toBeLessThan(1_100);
-});
+test.each([1n, "no number"])(
+  "virtualTime: a graceful close resolves when its last job ends, after a sum on %s",
+  async (value) => {
+    await using cluster = await createCluster("local");
+    routeOpenKv(cluster, { virtualTime: true });
+    const handle = await openSdkKv();
+    const started = Promise.withResolvers<number>();
+    await handle.set(["count"], typeof value === "bigint" ? new KvU64(value) : value);
+    await handle.enqueue("job");
+    void handle.listenQueue(async () => {
+      started.resolve(Date.now());
+      await cluster.advance(1_000);
+      await Promise.allSettled([handle.atomic().sum(["count"], 1n).commit()]);
+    });
+    const startMs = await started.promise;
+    const closedAfterMs = handle.closeGracefully().then(() => Date.now() - startMs);
+    await cluster.advance(10_000);
+    expect(await closedAfterMs).toBeLessThan(1_100);
+  },
+);
