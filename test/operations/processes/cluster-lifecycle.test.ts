@@ -47,12 +47,13 @@ test("up: reports a datacenter's exit immediately, and exits when the cluster is
       }
     });
   });
-  const exited = once(up, "exit");
+  const exited = once(up, "close");
   await firstLine(up);
   await workplace.json("fault", "kill", "local-b");
   await heard;
   await workplace.json("down");
-  expect(await exited).toEqual([0, null]);
+  expect(await exited, printed).toEqual([0, null]);
+  expect(printed).not.toContain("all nodes have exited");
 });
 
 for (const words of [

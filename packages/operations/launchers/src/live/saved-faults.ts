@@ -1,10 +1,11 @@
 // The file with the faults that a local cluster should have. A node process reads it before it serves.
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { SavedFaults } from "@kvorum/protocol";
 import { writeJsonAtomic } from "@kvorum/runtime/files";
 import type { ClusterRecord } from "./cluster-record.ts";
+import { readIfPresent } from "./read-if-present.ts";
 import { withLock } from "./with-lock.ts";
 
 type Directory = Pick<ClusterRecord, "directory">;
@@ -18,7 +19,7 @@ export function faultsFileOf({ directory }: Directory): string {
 
 export function readSavedFaults(cluster: Directory): SavedFaults {
   const old = Object.fromEntries(findOldFiles(cluster).map(([part, file]) => [part, readJson(file)]));
-  return { ...(existsSync(faultsFileOf(cluster)) && readJson(faultsFileOf(cluster))), ...old };
+  return { ...readJson(faultsFileOf(cluster)), ...old };
 }
 
 /** Replaces the document. A lock orders concurrent commands, so that neither loses the other's fault. */
@@ -43,6 +44,7 @@ function findOldFiles({ directory }: Directory): readonly (readonly [part: strin
   return files.filter(([, file]) => existsSync(file));
 }
 
-function readJson(file: string): object {
-  return JSON.parse(readFileSync(file, "utf8"));
+function readJson(file: string): object | undefined {
+  const text = readIfPresent(file);
+  return text === null ? undefined : JSON.parse(text);
 }

@@ -1,5 +1,5 @@
 // The processes of a local cluster: which exist, and whether they are being stopped.
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import type { DatacenterId } from "@kvorum/base";
@@ -16,8 +16,10 @@ import {
 import { findLockHolder } from "@kvorum/storage";
 import { NODE_START_TIMEOUT_MS } from "../limits.ts";
 import { type ClusterRecord, type FoundNode, GONE, type ProcessState } from "../live/cluster-record.ts";
+import { readIfPresent } from "../live/read-if-present.ts";
 import { type DatacenterPaths, pathFrom, pathsOf } from "./datacenter-paths.ts";
 import { findDirectoryId } from "./directory-id.ts";
+import { isClusterDirectory } from "./record-file.ts";
 
 const STOPPING_FILE = "stopping";
 
@@ -28,10 +30,11 @@ export function writePid(record: ClusterRecord, datacenter: DatacenterId, pid: n
 /** The process of a datacenter as the operating system has it now. */
 export function findProcess(record: ClusterRecord, datacenter: DatacenterId): FoundNode {
   const paths = pathsOf(record, datacenter);
-  if (!existsSync(paths.pid)) {
+  const text = readIfPresent(paths.pid);
+  if (text === null) {
     return GONE;
   }
-  const pid = Number(readFileSync(paths.pid, "utf8"));
+  const pid = Number(text);
   return { pid, state: stateOf(pid, record, paths) };
 }
 
@@ -56,7 +59,8 @@ function stateOf(pid: number, { id }: ClusterRecord, paths: DatacenterPaths): Pr
   }
   if (found.commandLine === null) {
     // A node takes the lock of its data directory only once it has loaded.
-    const isStarting = Date.now() - statSync(paths.pid).mtimeMs < NODE_START_TIMEOUT_MS;
+    const stats = statSync(paths.pid, { throwIfNoEntry: false });
+    const isStarting = stats !== undefined && Date.now() - stats.mtimeMs < NODE_START_TIMEOUT_MS;
     const isOurs = isStarting || findLockHolder(paths.data) === pid;
     const liveState = isPausedByFile(paths.control) ? "paused" : "running";
     return isOurs ? liveState : "gone";
@@ -114,8 +118,9 @@ export function markStopping(record: ClusterRecord): Promise<void> {
   return writeFileAtomic(join(record.directory, STOPPING_FILE), "");
 }
 
-export function isStopping(record: ClusterRecord): boolean {
-  return !existsSync(record.directory) || existsSync(join(record.directory, STOPPING_FILE));
+/** A removal deletes the record before the mark, so this checks them in the opposite order. */
+export function isStopping({ directory }: ClusterRecord): boolean {
+  return existsSync(join(directory, STOPPING_FILE)) || !isClusterDirectory(directory);
 }
 
 /** The cluster is starting (again): an earlier mark does not count. */

@@ -53,14 +53,25 @@ export const PROCESS_SITE: Site = {
   },
   setWallOffset: (record, node, wallOffsetMs) => writeNodeConfig(record, node, { wallOffsetMs }),
   dataDirectoryOf: (record, datacenter) => pathsOf(record, datacenter).data,
-  // If the cluster was removed meanwhile, keep the last known record.
-  reread: (record) => (isClusterDirectory(record.directory) ? readClusterRecord(record.directory) : record),
+  reread,
   saveMembership,
 };
 
 /** The cluster of processes in `directory`, running or not. @throws KvorumError cluster_not_found, invalid_config */
 export function readClusterRecord(directory: string): ClusterRecord {
   return { ...readRecordDocument(directory), site: PROCESS_SITE };
+}
+
+/** If the cluster was removed meanwhile, keeps the last known record. */
+function reread(record: ClusterRecord): ClusterRecord {
+  try {
+    return readClusterRecord(record.directory);
+  } catch (error) {
+    if (isClusterDirectory(record.directory)) {
+      throw error;
+    }
+    return record;
+  }
 }
 
 /** Writes the record and the settings of every node of it; a running node reads its own at its next start. */

@@ -1,9 +1,12 @@
 // Stops all processes of a cluster: gracefully, then by force.
+import { lstatSync } from "node:fs";
 import { rm } from "node:fs/promises";
+import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { POLL_INTERVAL_MS } from "@kvorum/cluster";
 import type { ControlSignal } from "@kvorum/runtime/platform";
+import { CLUSTER_RECORD_FILE } from "@kvorum/storage";
 import { CLUSTER_STOP_GRACE_MS, NODE_KILL_TIMEOUT_MS, NODE_STOP_TIMEOUT_MS, REMOVE_RETRIES_MAX } from "../limits.ts";
 import type { ClusterRecord, DatacenterRecord } from "../live/cluster-record.ts";
 import { findProcess, isClusterAlive, markStopping, signalNode } from "./cluster-processes.ts";
@@ -66,9 +69,19 @@ export async function removeCluster(
 ): Promise<StoppedCluster> {
   const result = await stopCluster(record);
   if (!keep && !record.keepsData) {
-    await rm(record.directory, { recursive: true, force: true, maxRetries: REMOVE_RETRIES_MAX });
+    await removeDirectory(record.directory);
   }
   return result;
+}
+
+/** The record goes first, so that other commands never take a partly removed cluster for one whose nodes have crashed. */
+async function removeDirectory(directory: string): Promise<void> {
+  const options = { recursive: true, force: true, maxRetries: REMOVE_RETRIES_MAX };
+  // Of a symbolic link, only the link is removed. Its target needs the record, by which `kvorum down --all` finds it.
+  if (lstatSync(directory, { throwIfNoEntry: false })?.isDirectory()) {
+    await rm(join(directory, CLUSTER_RECORD_FILE), options);
+  }
+  await rm(directory, options);
 }
 
 /** Kills every process of the cluster without waiting: the last resort on a second interrupt. */

@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { DatacenterId } from "@kvorum/base";
 import { WATCH_INTERVAL_MS } from "../limits.ts";
 import type { ClusterRecord, ProcessState } from "../live/cluster-record.ts";
-import { findProcess, isClusterAlive, isStopping } from "./cluster-processes.ts";
+import { findProcess, isStopping } from "./cluster-processes.ts";
 
 export interface WatchEvents {
   onChange(datacenter: DatacenterId, state: ProcessState): void;
@@ -16,26 +16,22 @@ export type WatchEnd = "interrupted" | "stopped" | "died";
 export async function watchCluster(record: ClusterRecord, signal: AbortSignal, events: WatchEvents): Promise<WatchEnd> {
   const known = new Map<DatacenterId, ProcessState>();
   while (!signal.aborted) {
+    // A command marks the cluster before it stops the nodes. The states are read first, so that a stopped node never counts as crashed.
+    const nodes = record.datacenters.map(({ datacenter }) => ({ datacenter, ...findProcess(record, datacenter) }));
     if (isStopping(record)) {
       return "stopped";
     }
-    if (!isClusterAlive(record)) {
+    if (nodes.every(({ state }) => state === "gone")) {
       return "died";
     }
-    reportChanges(record, known, events);
+    for (const { datacenter, state } of nodes) {
+      if (state !== (known.get(datacenter) ?? "running")) {
+        events.onChange(datacenter, state);
+      }
+      known.set(datacenter, state);
+    }
     // An abort ends the pause; the loop then sees it.
     await delay(WATCH_INTERVAL_MS, undefined, { signal }).catch(() => {});
   }
   return "interrupted";
-}
-
-function reportChanges(record: ClusterRecord, known: Map<DatacenterId, ProcessState>, events: WatchEvents): void {
-  for (const { datacenter } of record.datacenters) {
-    const { state } = findProcess(record, datacenter);
-    const before = known.get(datacenter) ?? "running";
-    known.set(datacenter, state);
-    if (state !== before) {
-      events.onChange(datacenter, state);
-    }
-  }
 }
