@@ -120,6 +120,10 @@ export async function findSavedFaults(record: ClusterRecord): Promise<SavedFault
     return null;
   }
   if (readSavedFaults(record).instance !== instance) {
+    // If a removal has just deleted the file, a write would create the cluster's directory again.
+    if ((await record.site.findInstance(record)) === null) {
+      return null;
+    }
     await saveFaults(record, (saved) => ({ ...((saved.instance ?? instance) === instance && saved), instance }));
   }
   return readSavedFaults(record);

@@ -19,7 +19,6 @@ import { type ClusterRecord, type FoundNode, GONE, type ProcessState } from "../
 import { readIfPresent } from "../live/read-if-present.ts";
 import { type DatacenterPaths, pathFrom, pathsOf } from "./datacenter-paths.ts";
 import { findDirectoryId } from "./directory-id.ts";
-import { isClusterDirectory } from "./record-file.ts";
 
 const STOPPING_FILE = "stopping";
 
@@ -118,9 +117,8 @@ export function markStopping(record: ClusterRecord): Promise<void> {
   return writeFileAtomic(join(record.directory, STOPPING_FILE), "");
 }
 
-/** A removal deletes the record before the mark, so this checks them in the opposite order. */
-export function isStopping({ directory }: ClusterRecord): boolean {
-  return existsSync(join(directory, STOPPING_FILE)) || !isClusterDirectory(directory);
+export function isStopping(record: ClusterRecord): boolean {
+  return !existsSync(record.directory) || existsSync(join(record.directory, STOPPING_FILE));
 }
 
 /** The cluster is starting (again): an earlier mark does not count. */

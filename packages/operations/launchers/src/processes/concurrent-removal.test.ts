@@ -2,13 +2,16 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { mkdir, unlink } from "node:fs/promises";
 import { join } from "node:path";
+import { setImmediate as nextIteration } from "node:timers/promises";
 import { createTestDirectory } from "@kvorum/runtime/testing";
 import { CLUSTER_RECORD_FILE } from "@kvorum/storage";
 import { expect, test } from "vitest";
-import { faultsFileOf, readSavedFaults } from "../live/saved-faults.ts";
+import { findSavedFaults } from "../live/active-faults.ts";
+import { faultsFileOf, readSavedFaults, saveFaults } from "../live/saved-faults.ts";
 import { LOCAL_A, writeLocalCluster } from "../testing/local-cluster.ts";
 import { findProcess } from "./cluster-processes.ts";
 import { pathsOf } from "./datacenter-paths.ts";
+import { removeCluster } from "./stop-cluster.ts";
 
 function createCluster() {
   return writeLocalCluster({ id: "removed", directory: createTestDirectory() });
@@ -46,4 +49,19 @@ test("readSavedFaults: gives no faults while their file is being deleted", async
   const cluster = await createCluster();
   const faults = await readDuringDeletions(faultsFileOf(cluster), "{}", () => JSON.stringify(readSavedFaults(cluster)));
   expect(faults).toEqual(["{}"]);
+});
+
+test("findSavedFaults: writes nothing during or after the removal of its cluster", async () => {
+  const cluster = await createCluster();
+  await saveFaults(cluster, () => ({ instance: cluster.id }));
+  let isRemoved = false;
+  const removal = removeCluster(cluster, { keep: false }).finally(() => {
+    isRemoved = true;
+  });
+  while (!isRemoved) {
+    await nextIteration();
+    await findSavedFaults(cluster);
+  }
+  await removal;
+  expect(existsSync(cluster.directory)).toBe(false);
 });

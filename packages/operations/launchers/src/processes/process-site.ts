@@ -19,7 +19,7 @@ export const PROCESS_SITE: Site = {
   // A cluster elects its first leader without emulated latency, which is enabled afterwards.
   startsWithWan: false,
   find: async (record) => record.datacenters.map(({ datacenter }) => findProcess(record, datacenter)),
-  findInstance: async ({ id }) => id,
+  findInstance: async ({ id, directory }) => (isClusterDirectory(directory) ? id : null),
   whyOutOfReach: async () => null,
   pause: async (record, node) => {
     mustSignal(record, node, "SIGSTOP");

@@ -3,7 +3,8 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { createTestDirectory } from "@kvorum/runtime/testing";
-import { expect, test } from "vitest";
+import { CLUSTER_RECORD_FILE } from "@kvorum/storage";
+import { expect, onTestFinished, test } from "vitest";
 import type { ClusterRecord } from "../live/cluster-record.ts";
 import { LOCAL_A, startLocalNode, writeLocalCluster } from "../testing/local-cluster.ts";
 import { markStopping, writePid } from "./cluster-processes.ts";
@@ -25,6 +26,17 @@ test("watchCluster: the cluster has died if its nodes ended without a command", 
   node.kill("SIGKILL");
   await once(node, "exit");
   expect(await watch(cluster)).toBe("died");
+});
+
+test("watchCluster: continues while a node runs, even if the record was deleted", async () => {
+  const cluster = await createCluster();
+  const node = await startLocalNode(cluster);
+  onTestFinished(() => void node.kill("SIGKILL"));
+  rmSync(join(cluster.directory, CLUSTER_RECORD_FILE));
+  const interruption = new AbortController();
+  const end = watchCluster(cluster, interruption.signal, { onChange: () => {} });
+  interruption.abort();
+  expect(await end).toBe("interrupted");
 });
 
 test("watchCluster: the cluster is stopped at every moment of its removal", async () => {

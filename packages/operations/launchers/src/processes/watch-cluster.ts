@@ -5,6 +5,7 @@ import type { DatacenterId } from "@kvorum/base";
 import { WATCH_INTERVAL_MS } from "../limits.ts";
 import type { ClusterRecord, ProcessState } from "../live/cluster-record.ts";
 import { findProcess, isStopping } from "./cluster-processes.ts";
+import { isClusterDirectory } from "./record-file.ts";
 
 export interface WatchEvents {
   onChange(datacenter: DatacenterId, state: ProcessState): void;
@@ -22,7 +23,8 @@ export async function watchCluster(record: ClusterRecord, signal: AbortSignal, e
       return "stopped";
     }
     if (nodes.every(({ state }) => state === "gone")) {
-      return "died";
+      // A removal may have deleted the mark already, but it deletes the record first.
+      return isClusterDirectory(record.directory) ? "died" : "stopped";
     }
     for (const { datacenter, state } of nodes) {
       if (state !== (known.get(datacenter) ?? "running")) {
