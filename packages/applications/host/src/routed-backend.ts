@@ -137,7 +137,7 @@ export class RoutedBackend implements KvBackend {
         pause: (durationMs, signal) =>
           Promise.race([this.#nextChange(), find()?.pause?.(durationMs, signal) ?? this.#nextChange()]),
         demandTime: (signal) => find()?.demandTime?.(signal),
-        // A graceful close calls this after the handle has closed, when `find()` no longer returns a submitter.
+        // A graceful close calls this on a closed handle, for which `find()` returns no submitter.
         suspendTimeDuring: (work) => {
           for (const kv of this.#targets.values()) {
             Kv.partsOf(kv).submitter.suspendTimeDuring?.(work);

@@ -74,10 +74,10 @@ export async function removeCluster(
   return result;
 }
 
-/** The record goes first, so that other commands never take a partly removed cluster for one whose nodes have crashed. */
+/** Deletes the cluster's record first, so that other commands do not mistake a partly removed cluster for a crashed one. */
 async function removeDirectory(directory: string): Promise<void> {
   const options = { recursive: true, force: true, maxRetries: REMOVE_RETRIES_MAX };
-  // Of a symbolic link, only the link is removed. Its target needs the record, by which `kvorum down --all` finds it.
+  // If the path is a symbolic link, `rm` deletes only the link. The target keeps its record, so that `kvorum down --all` finds it.
   if (lstatSync(directory, { throwIfNoEntry: false })?.isDirectory()) {
     await rm(join(directory, CLUSTER_RECORD_FILE), options);
   }

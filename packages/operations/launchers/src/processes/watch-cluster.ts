@@ -17,13 +17,13 @@ export type WatchEnd = "interrupted" | "stopped" | "died";
 export async function watchCluster(record: ClusterRecord, signal: AbortSignal, events: WatchEvents): Promise<WatchEnd> {
   const known = new Map<DatacenterId, ProcessState>();
   while (!signal.aborted) {
-    // A command marks the cluster before it stops the nodes. The states are read first, so that a stopped node never counts as crashed.
+    // `down` writes the stopping file before it stops the nodes. Checking for that file last keeps a stopped node from counting as crashed.
     const nodes = record.datacenters.map(({ datacenter }) => ({ datacenter, ...findProcess(record, datacenter) }));
     if (isStopping(record)) {
       return "stopped";
     }
     if (nodes.every(({ state }) => state === "gone")) {
-      // A removal may have deleted the mark already, but it deletes the record first.
+      // `down` may have deleted the stopping file already, but only after the cluster's record.
       return isClusterDirectory(record.directory) ? "died" : "stopped";
     }
     for (const { datacenter, state } of nodes) {
