@@ -3,7 +3,7 @@ import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:
 import { join } from "node:path";
 import { explore } from "kvorum/testing";
 import { expect, test } from "vitest";
-import { reportRaces } from "../../../packages/cli/src/races/report-races.ts";
+import { reportRaces } from "../../../packages/cli/src/applications/races/report-races.ts";
 import { createTestContext } from "../../../packages/cli/src/testing/test-context.ts";
 import { REPOSITORY_DIRECTORY } from "../../repository/tidy/source-files.ts";
 import { Workplace } from "../../support/kvorum.ts";

@@ -7,7 +7,7 @@ import { Metadata, status } from "@grpc/grpc-js";
 import { CLUSTER_KEY, type ClientTls, DATACENTER_KEY, type DialOptions, dial, loadServices } from "@kvorum/protocol";
 import { type Kv, openKv } from "@kvorum/sdk";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { type Certified, certify, createCa } from "../../../packages/cli/src/security/certificate-authority.ts";
+import { type Certified, certify, createCa } from "../../../packages/cli/src/operations/cert/certificate-authority.ts";
 import { ProtectedCluster } from "../../support/protected-cluster.ts";
 import { askHttps } from "./https.ts";
 import { TOPOLOGY } from "./topology.ts";

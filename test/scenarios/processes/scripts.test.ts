@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Report } from "@kvorum/scenario";
 import { expect, test } from "vitest";
-import { SCENARIO_TEMPLATES } from "../../../packages/cli/src/commands/scenario.ts";
+import { SCENARIO_TEMPLATES } from "../../../packages/cli/src/scenarios/scenario.ts";
 import { Workplace } from "../../support/kvorum.ts";
 
 const FULL = { tags: ["full"] };

@@ -11,8 +11,8 @@ import {
 } from "@kvorum/launchers";
 import { Kv, type KvProvenance, openSubmitter, type Submitter } from "@kvorum/sdk";
 import { regionCodeOf, resolveClientRegion } from "@kvorum/wan";
-import { type AdviceRequest, withAdvice } from "../advice/advise.ts";
 import type { ConsistencyOptions } from "../input/consistency-options.ts";
+import { type AdviceRequest, withAdvice } from "./advise.ts";
 import type { CliContext } from "./cli-context.ts";
 
 export interface ClientOptions {
