@@ -1,9 +1,9 @@
 // Runs a node, and restarts it within the process when its state is corrupt: opening the stores again repairs the state.
 import { isStateCorrupt } from "@kvorum/replica";
 import type { Logger } from "pino";
-import { type RunningNode, startNode } from "./compose.ts";
 import type { NodeConfig } from "./config.ts";
 import { REPAIR_INTERVAL_MS_MIN } from "./limits.ts";
+import { type RunningNode, startNode } from "./start-node.ts";
 
 interface SupervisorOptions {
   /** Called for a restart, since settings can be changed while a node runs. */

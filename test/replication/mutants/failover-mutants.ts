@@ -7,12 +7,12 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
     pitfall: "a learner retries its preferred source although it is down, and never tries the others",
     edits: [
       {
-        file: "packages/core/replica/src/pulling/source-ranking.ts",
+        file: "packages/core/replica/src/shipping/source-ranking.ts",
         find: "byPreference.find((source) => !this.#failedAtMs.has(source)) ??",
         replace: "byPreference[0] ??",
       },
     ],
-    killedBy: { test: "packages/core/replica/src/pulling/source-ranking.test.ts" },
+    killedBy: { test: "packages/core/replica/src/shipping/source-ranking.test.ts" },
   },
   {
     name: "voter-never-claims",
@@ -32,7 +32,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
     pitfall: "a voter discards its log for a response to a request that it made in another role",
     edits: [
       {
-        file: "packages/core/replica/src/cluster/pending-requests.ts",
+        file: "packages/core/replica/src/peers/pending-requests.ts",
         find: "return request?.to === from ? request.purpose : null;",
         replace: 'return request?.purpose ?? (from.length > 0 ? "entries" : null);',
       },

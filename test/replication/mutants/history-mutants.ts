@@ -57,7 +57,7 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     pitfall: "a cluster that was bootstrapped by mistake joins the existing one, and discards its writes",
     edits: [
       {
-        file: "packages/core/replica/src/loop/history-conflict.ts",
+        file: "packages/core/replica/src/divergence/history-conflict.ts",
         find: "if (!this.#hasData()) {",
         replace: "if (existing) {",
       },

@@ -9,7 +9,7 @@ export const MEASUREMENT_MUTANTS: readonly Mutant[] = [
     pitfall: "a learner leaves a source that is delivering its backlog, and pulls the same entries again",
     edits: [
       {
-        file: "packages/core/replica/src/pulling/source-timeouts.ts",
+        file: "packages/core/replica/src/shipping/source-timeouts.ts",
         find: "const freshAtMs = asOfMs > active.deliveredAtMs ? asOfMs : active.deliveredAtMs;",
         replace:
           "const freshAtMs = hasBacklog && active.heardAtMs > active.startedAtMs ? now - 1e9 : Math.max(asOfMs, active.deliveredAtMs);",
@@ -34,7 +34,7 @@ export const MEASUREMENT_MUTANTS: readonly Mutant[] = [
     pitfall: "entries that a snapshot skips have no lag",
     edits: [
       {
-        file: "packages/scenarios/scenario/src/measurements/region-tallies.ts",
+        file: "packages/scenarios/scenario/src/analysis/region-tallies.ts",
         find: "if (step.isLearner) {",
         replace: "if (step.isLearner && !replica.steps.snapshot.some(({ index }) => index === step.index)) {",
       },
@@ -70,7 +70,7 @@ export const MEASUREMENT_MUTANTS: readonly Mutant[] = [
     pitfall: "an overload is reported only if it lasts until the end of its phase",
     edits: [
       {
-        file: "packages/scenarios/scenario/src/measurements/find-saturation.ts",
+        file: "packages/scenarios/scenario/src/analysis/find-saturation.ts",
         find: "flatMap(fullPeriodsOf).flatMap(",
         replace:
           "flatMap(fullPeriodsOf).filter((it) => it.at(-1).toMs > this.#record.originAtMs + phases[0].fromMs + phases[0].durationMs - 500).flatMap(",

@@ -178,7 +178,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a leader expires keys by its own wrong clock",
     edits: [
       {
-        file: "packages/core/replica/src/cluster/quorum-clock.ts",
+        file: "packages/core/replica/src/peers/quorum-clock.ts",
         find: "Math.abs(majorityMs - ownMs) <= CLOCK_TOLERANCE_MS",
         replace: "true",
       },

@@ -7,24 +7,24 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
     pitfall: "a learner takes its own pause for a gap of the link, and then waits a minute for a dead source",
     edits: [
       {
-        file: "packages/core/replica/src/pulling/source-follower.ts",
+        file: "packages/core/replica/src/shipping/source-follower.ts",
         find: "Math.min(now, this.#wakeAtMs) - subscription.heardAtMs",
         replace: "now - subscription.heardAtMs",
       },
     ],
-    killedBy: { test: "packages/core/replica/src/pulling/source-follower.test.ts" },
+    killedBy: { test: "packages/core/replica/src/shipping/source-follower.test.ts" },
   },
   {
     name: "backlog-keeps-former-leader",
     pitfall: "a learner with a backlog stays with a follower, which proves no age",
     edits: [
       {
-        file: "packages/core/replica/src/pulling/source-follower.ts",
+        file: "packages/core/replica/src/shipping/source-follower.ts",
         find: "mayUseLeader && it === leader",
         replace: "false",
       },
     ],
-    killedBy: { test: "packages/core/replica/src/pulling/source-follower.test.ts" },
+    killedBy: { test: "packages/core/replica/src/shipping/source-follower.test.ts" },
   },
   {
     name: "silent-voter-promoted",

@@ -13,7 +13,7 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
     pitfall: "a replica that shuts down queues requests for snapshot chunks and iterates without serving them",
     edits: [
       {
-        file: "packages/core/replica/src/shipping/shipping.ts",
+        file: "packages/core/replica/src/loop/ship-step.ts",
         find: "this.#sendChunks();",
         replace: "if (!ending.isEnding) this.#sendChunks();",
       },

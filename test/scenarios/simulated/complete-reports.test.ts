@@ -5,7 +5,7 @@ import { renderReportPage } from "../../../packages/scenarios/report/src/html/re
 import { renderMarkdown } from "../../../packages/scenarios/report/src/markdown.ts";
 import type { Report } from "../../../packages/scenarios/report/src/report.ts";
 import { formatReportTable } from "../../../packages/scenarios/report/src/report-table.ts";
-import { SchedulingDelays } from "../../../packages/scenarios/scenario/src/measurements/scheduling-delays.ts";
+import { SchedulingDelays } from "../../../packages/scenarios/scenario/src/recording/scheduling-delays.ts";
 import { PRIMARY_REGION_PATH } from "../../../packages/scenarios/scenario/src/settings/apply-settings.ts";
 import { runText } from "../../../packages/scenarios/scenario/src/testing/run-text.ts";
 import { orderPoints } from "../../../packages/scenarios/sweep/src/sweep.ts";

@@ -9,7 +9,7 @@ import {
 } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { findResult } from "../../../packages/scenarios/report/src/results.ts";
-import { loadScenario } from "../../../packages/scenarios/scenario/src/run/load-scenario.ts";
+import { loadScenario } from "../../../packages/scenarios/scenario/src/loading/parse-scenario.ts";
 import { applySettings, PLACEMENT_PATH } from "../../../packages/scenarios/scenario/src/settings/apply-settings.ts";
 import { runText } from "../../../packages/scenarios/scenario/src/testing/run-text.ts";
 import { defaultCandidates, rankPlacements } from "../../../packages/scenarios/sweep/src/rank-placements.ts";

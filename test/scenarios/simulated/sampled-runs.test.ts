@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { renderReportPage } from "../../../packages/scenarios/report/src/html/report-page.ts";
-import { loadScenario } from "../../../packages/scenarios/scenario/src/run/load-scenario.ts";
+import { loadScenario } from "../../../packages/scenarios/scenario/src/loading/parse-scenario.ts";
 import { compareEpisodes } from "../../../packages/scenarios/scenario/src/testing/compare-episodes.ts";
 import { expectedArrivals } from "../../../packages/scenarios/scenario/src/workload/arrivals.ts";
 import { runText } from "./sampling/run-text.ts";

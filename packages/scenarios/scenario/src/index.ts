@@ -29,12 +29,13 @@ export {
   worstVerdict,
   writeReport,
 } from "@kvorum/report";
+export { type PlaceTrace, spaceTimeOf, tracesOf } from "./analysis/space-time.ts";
 export { formatExpectation } from "./expectation/verify-expectation.ts";
 export { type Fidelity, type FidelityRow, verifyFidelity } from "./fidelity/verify-fidelity.ts";
 export { findPosition } from "./intervals.ts";
 export { MACHINE_SATURATION } from "./limits.ts";
+export { defineScenario, loadScenario, type PlayedScenario } from "./loading/parse-scenario.ts";
 export { type Acknowledgement, indexOf } from "./recording/acknowledged-writes.ts";
-export { defineScenario, loadScenario, type PlayedScenario } from "./run/load-scenario.ts";
 export { measureLinks } from "./run/measure-links.ts";
 export type { LiveRegion, Progress, RunStep } from "./run/progress.ts";
 export { requireScale } from "./run/require-scale.ts";
@@ -56,7 +57,6 @@ export {
   summarizeSeeds,
 } from "./seeds/summarize-seeds.ts";
 export { describeCondition } from "./timeline/condition.ts";
-export { type PlaceTrace, spaceTimeOf, tracesOf } from "./traces/space-time.ts";
 export type { WorkloadFunction, WorkloadOperation } from "./workload/kinds/function.ts";
 export { WORKLOAD_KINDS } from "./workload/workload-schema.ts";
 export { trafficSchema, workloadsFromTraffic } from "./workload/workloads-from-traffic.ts";

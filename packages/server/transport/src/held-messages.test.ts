@@ -3,7 +3,7 @@ import { createVersionstamp } from "@kvorum/keyspace";
 import { type ClientContext, type Operation, type Outcome, QUEUE_LEASE_MS } from "@kvorum/kv";
 import { expect, test } from "vitest";
 import { HeldMessages } from "./held-messages.ts";
-import { VirtualClock } from "./virtual-time/virtual-clock.ts";
+import { VirtualClock } from "./testing/virtual-clock.ts";
 
 const CONTEXT: ClientContext = { clientRegion: parseRegion("here"), source: "sdk" };
 const MESSAGE = {
@@ -50,22 +50,22 @@ function longestSilenceMs({ words, clock }: ReturnType<typeof connect>): number 
   return Math.max(...instants.slice(1).map((atMs, i) => atMs - (instants[i] ?? 0)));
 }
 
-test("held messages: a blocked listener keeps its messages indefinitely", async () => {
+test("held messages: a blocked listener keeps its messages indefinitely", () => {
   const connection = connect();
   connection.link.computes = true;
   connection.step({ kind: "take", messagesMax: 1 });
-  await connection.clock.advance(LONG_MS);
+  connection.clock.advance(LONG_MS);
   expect(longestSilenceMs(connection)).toBeLessThan(QUEUE_LEASE_MS);
 });
 
-test("held messages: the node sends no keep-alive for a responsive listener", async () => {
+test("held messages: the node sends no keep-alive for a responsive listener", () => {
   const connection = connect();
   connection.step({ kind: "take", messagesMax: 1 });
-  await connection.clock.advance(LONG_MS);
+  connection.clock.advance(LONG_MS);
   expect(connection.words).toEqual([]);
 });
 
-test("held messages: finished messages and those of a disconnected listener are released", async () => {
+test("held messages: finished messages and those of a disconnected listener are released", () => {
   for (const end of [
     (connection: ReturnType<typeof connect>) =>
       connection.step({ kind: "finish", deliveries: [{ ...MESSAGE, ok: true }] }),
@@ -75,36 +75,36 @@ test("held messages: finished messages and those of a disconnected listener are 
     connection.link.computes = true;
     connection.step({ kind: "take", messagesMax: 1 });
     end(connection);
-    await connection.clock.advance(LONG_MS);
+    connection.clock.advance(LONG_MS);
     expect(connection.words).toEqual([]);
   }
 });
 
-test("held messages: a listener that reconnects reclaims its messages", async () => {
+test("held messages: a listener that reconnects reclaims its messages", () => {
   const connection = connect();
   connection.step({ kind: "keep", deliveries: [MESSAGE] });
   connection.link.computes = true;
-  await connection.clock.advance(LONG_MS);
+  connection.clock.advance(LONG_MS);
   expect(longestSilenceMs(connection)).toBeLessThan(QUEUE_LEASE_MS);
 });
 
-test("held messages: no keep-alive is sent for a listener whose host is unreachable", async () => {
+test("held messages: no keep-alive is sent for a listener whose host is unreachable", () => {
   const connection = connect();
   connection.link.computes = true;
   connection.step({ kind: "take", messagesMax: 1 });
   connection.link.isCut = true;
-  await connection.clock.advance(LONG_MS);
+  connection.clock.advance(LONG_MS);
   expect(connection.words).toEqual([]);
 });
 
-test("held messages: a keep-alive that finds no leader is retried well within a lease", async () => {
+test("held messages: a keep-alive that finds no leader is retried well within a lease", () => {
   const connection = connect();
   connection.link.computes = true;
   connection.step({ kind: "take", messagesMax: 1 });
   connection.leader.leads = false;
-  await connection.clock.advance(LONG_MS);
+  connection.clock.advance(LONG_MS);
   connection.leader.leads = true;
-  await connection.clock.advance(QUEUE_LEASE_MS / 2);
+  connection.clock.advance(QUEUE_LEASE_MS / 2);
   expect(connection.words.length).toBeGreaterThan(0);
 });
 
@@ -128,12 +128,12 @@ test("held messages: if this process was busy itself, it renews a lease without 
   expect(steps).toEqual(["keep"]);
 });
 
-test("held messages: after a lost ping, messages that the listener never received are released", async () => {
+test("held messages: after a lost ping, messages that the listener never received are released", () => {
   const connection = connect();
   connection.link.computes = true;
   connection.step({ kind: "take", messagesMax: 1 });
-  await connection.clock.advance(QUEUE_LEASE_MS);
+  connection.clock.advance(QUEUE_LEASE_MS);
   connection.link.computes = false;
-  await connection.clock.advance(LONG_MS);
+  connection.clock.advance(LONG_MS);
   expect(connection.words.at(-1)?.atMs).toBeLessThan(3 * QUEUE_LEASE_MS);
 });

@@ -28,10 +28,5 @@ export { dataBytes, operationBytes, outcomeBytes } from "./peer-codec/content-by
 export { rowOf } from "./peer-codec/peer-messages.ts";
 export { isNote, messageOfNote, type TraceNote } from "./peer-codec/trace-note.ts";
 export { assertStateReadable, readState } from "./state-reading.ts";
-export { EventHeap, type ScheduledEvent } from "./virtual-time/event-heap.ts";
-export { clockBehind, Gate, transportBehind } from "./virtual-time/gate.ts";
-export { VIRTUAL_WALL_START_AT_MS } from "./virtual-time/limits.ts";
-export { VirtualTimeline } from "./virtual-time/timeline.ts";
-export { VirtualClock } from "./virtual-time/virtual-clock.ts";
 export { createWallClock } from "./wall-clock.ts";
 export { WithdrawalRule } from "./withdrawal-rule.ts";

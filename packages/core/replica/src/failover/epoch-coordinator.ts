@@ -13,7 +13,6 @@ import {
   type LogIndex,
 } from "@kvorum/base";
 import { isJoint, type Member, votersOf } from "@kvorum/raft";
-import type { Announcements } from "../cluster/announcements.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { HistoryGate } from "../history/history-gate.ts";
 import {
@@ -30,6 +29,7 @@ import type { ReplicaObserver } from "../observer.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { ControlMessage, PeerHeartbeat, PeerTransport } from "../ports/peer-transport.ts";
 import type { RoleChange } from "../roles/roles.ts";
+import type { Announcements } from "./announcements.ts";
 import { BlankStart, type BlankStartOutcome } from "./blank-start.ts";
 import { type ClaimStep, claimIdAt, EpochClaim, type EpochClaimOptions, PROBE_EPOCH } from "./epoch-claim.ts";
 import { answerClaim, type PromiserState } from "./epoch-promises.ts";

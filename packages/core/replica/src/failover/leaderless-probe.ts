@@ -11,14 +11,14 @@ import {
   type LogIndex,
 } from "@kvorum/base";
 import { decodeConfiguration, type Entry, isVoter } from "@kvorum/raft";
-import type { Announcements } from "../cluster/announcements.ts";
 import type { Membership } from "../cluster/membership.ts";
-import type { PendingRequests } from "../cluster/pending-requests.ts";
 import { LEADERLESS_PROBE_AFTER_MS, LEADERLESS_PROBE_INTERVAL_MS, SHIP_BATCH_BYTES_MAX } from "../limits.ts";
 import { epochAt } from "../log/lineage.ts";
+import type { PendingRequests } from "../peers/pending-requests.ts";
 import type { PeerTransport, ShippedEntries } from "../ports/peer-transport.ts";
 import type { LearnerRole } from "../roles/learner-role.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
+import type { Announcements } from "./announcements.ts";
 
 export interface LeaderlessProbeOptions {
   readonly self: DatacenterId;

@@ -3,15 +3,15 @@
 
 import { addMs, type DatacenterId, type InstantMs, type LogIndex, type Term } from "@kvorum/base";
 import { type Append, isVoter, type RaftMessage } from "@kvorum/raft";
-import type { Announcements } from "../cluster/announcements.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { Participation } from "../cluster/participation.ts";
-import type { PendingRequests, Purpose } from "../cluster/pending-requests.ts";
 import type { DivergenceAlarm } from "../divergence/divergence-alarm.ts";
+import type { Announcements } from "../failover/announcements.ts";
 import type { EpochCoordinator } from "../failover/epoch-coordinator.ts";
 import type { LeaderlessProbe } from "../failover/leaderless-probe.ts";
 import { APPEND_QUOTA_BYTES, VOTE_REQUEST_HELD_MS_MAX } from "../limits.ts";
 import { currentEpoch } from "../log/lineage.ts";
+import type { PendingRequests, Purpose } from "../peers/pending-requests.ts";
 import type { DiskCapacity } from "../ports/disk-capacity.ts";
 import type {
   MessagePart,

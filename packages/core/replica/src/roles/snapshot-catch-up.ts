@@ -1,13 +1,13 @@
 // Snapshot catch-up for a state that lags behind every log: fetches an offered snapshot in chunks into a staging state,
 // and requests its install when complete. One at a time.
 import { createInstantMs, type DatacenterId, type InstantMs, type LogIndex } from "@kvorum/base";
-import type { PendingRequests } from "../cluster/pending-requests.ts";
 import { SNAPSHOT_ASK_INTERVAL_MS } from "../limits.ts";
 import type { ReplicaObserver } from "../observer.ts";
+import type { PendingRequests } from "../peers/pending-requests.ts";
 import type { DiskCapacity } from "../ports/disk-capacity.ts";
 import type { PeerTransport, ShipLaneMessage, SnapshotManifest } from "../ports/peer-transport.ts";
 import type { StateInstall, StateStore } from "../ports/state-store.ts";
-import type { SourceRanking } from "../pulling/source-ranking.ts";
+import type { SourceRanking } from "../shipping/source-ranking.ts";
 import { SnapshotFetch, type SnapshotProgress } from "../snapshots/snapshot-fetch.ts";
 import type { RoleChange } from "./roles.ts";
 

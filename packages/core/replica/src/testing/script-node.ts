@@ -11,9 +11,9 @@ import {
 } from "@kvorum/base";
 import type { ClusterState } from "@kvorum/kv";
 import { type Configuration, createEntry, encodeConfiguration } from "@kvorum/raft";
-import { Announcements } from "../cluster/announcements.ts";
 import { Membership } from "../cluster/membership.ts";
 import type { Placement } from "../cluster/placement.ts";
+import { Announcements } from "../failover/announcements.ts";
 import { EpochCoordinator, type EpochView } from "../failover/epoch-coordinator.ts";
 import { LEADERLESS_PROBE_AFTER_MS } from "../limits.ts";
 import { epochAt } from "../log/lineage.ts";

@@ -1,7 +1,7 @@
 import { outcomeOf } from "@kvorum/report";
 import { SAMPLE_REPORT, SINGAPORE } from "@kvorum/report/testing/sample-report";
 import { expect, test } from "vitest";
-import { SchedulingDelays } from "../measurements/scheduling-delays.ts";
+import { SchedulingDelays } from "../recording/scheduling-delays.ts";
 import { type Expectation, expectationSchema } from "./expectation-schema.ts";
 import { verifyExpectation } from "./verify-expectation.ts";
 

@@ -3,7 +3,7 @@ import { readProcessIdentity } from "@kvorum/runtime/platform";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology } from "@kvorum/wan";
 import { expect, test } from "vitest";
-import { loadScenario } from "../run/load-scenario.ts";
+import { loadScenario } from "../loading/parse-scenario.ts";
 import { runScenario } from "../run/run-scenario.ts";
 import { TemporaryDatabases } from "./temporary-databases.ts";
 

@@ -4,10 +4,10 @@ import { REGION_METRICS, renderReportPage } from "@kvorum/report";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology } from "@kvorum/wan";
 import { expect, test } from "vitest";
-import { loadScenario } from "../run/load-scenario.ts";
 import { runScenario } from "../run/run-scenario.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import type { LoadedScenario } from "./load-scenario-file.ts";
+import { loadScenario } from "./parse-scenario.ts";
 import { requireMeasurable } from "./require-measurable.ts";
 
 const [US, EU, ASIA, NO_DATACENTER] = ["us-east4", "europe-west3", "asia-southeast1", "us-west2"];

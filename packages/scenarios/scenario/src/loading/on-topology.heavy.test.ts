@@ -5,11 +5,11 @@ import { datacentersOf, type TopologyInput, topologyFrom } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { formatExpectation } from "../expectation/verify-expectation.ts";
 import { lagScenarioOf } from "../library/lag-scenario.ts";
-import { loadScenario } from "../run/load-scenario.ts";
 import { findRegionProblems } from "../schema/scenario-regions.ts";
 import { BUILT_IN_NAMES, findScenario, LIBRARY_DIRECTORY, libraryNames } from "./find-scenario.ts";
 import { type LoadedScenario, withSettings } from "./load-scenario-file.ts";
 import { loadOnTopology, onTopology } from "./on-topology.ts";
+import { loadScenario } from "./parse-scenario.ts";
 
 const FOUR = "us-east-1,eu-west-1,ap-south-1,sa-east-1";
 const directory = createSharedDirectory();

@@ -5,7 +5,7 @@ import { createTestDirectory } from "@kvorum/runtime/testing";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { expect, test } from "vitest";
 import { runScenario } from "../run/run-scenario.ts";
-import { planRun } from "../schema/run-plan.ts";
+import { planRun } from "../run-plan.ts";
 import { MINIMAL, problemsOf } from "../testing/minimal-scenario.ts";
 import { expectedArrivals } from "../workload/arrivals.ts";
 import { pointsOf } from "../workload/load-schema.ts";

@@ -2,8 +2,8 @@ import { parseRegion, type Region } from "@kvorum/base";
 import { type ClusterRecord, ComposeSite, HOST_SITE, PROCESS_SITE, readComposeCluster } from "@kvorum/launchers";
 import { topologyFrom } from "@kvorum/wan";
 import { expect, test } from "vitest";
-import { loadScenario } from "../run/load-scenario.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
+import { loadScenario } from "./parse-scenario.ts";
 import { requireCapabilities } from "./require-capabilities.ts";
 
 const CONTAINERS = readComposeCluster(import.meta.dirname);

@@ -6,10 +6,10 @@ import { outcomeOf } from "@kvorum/report";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
+import { defineScenario } from "../loading/parse-scenario.ts";
 import type { ScenarioInput } from "../schema/scenario-fields.ts";
 import type { Stage } from "../script/stage.ts";
 import { createFaultyCluster, type InjectedBugs } from "../testing/faulty-cluster.ts";
-import { defineScenario } from "./load-scenario.ts";
 import { runScenario } from "./run-scenario.ts";
 
 const [US, ASIA] = ["us-east4", "asia-southeast1"];

@@ -5,10 +5,10 @@ import { isReportOk, outcomeOf, type Report } from "@kvorum/report";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
+import { loadScenario } from "../loading/parse-scenario.ts";
 import type { Stage } from "../script/stage.ts";
 import { createFaultyCluster, type Tamper } from "../testing/faulty-cluster.ts";
 import { consistencyCheckOf } from "./consistency-check.ts";
-import { loadScenario } from "./load-scenario.ts";
 import { runScenario } from "./run-scenario.ts";
 
 const SCENARIO = `

@@ -3,8 +3,8 @@ import { type Report, renderReportPage } from "@kvorum/report";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology, type TopologyInput } from "@kvorum/wan";
 import { expect, test } from "vitest";
+import { loadScenario } from "../loading/parse-scenario.ts";
 import { runText } from "../testing/run-text.ts";
-import { loadScenario } from "./load-scenario.ts";
 import { runScenario } from "./run-scenario.ts";
 
 const LOAD = `

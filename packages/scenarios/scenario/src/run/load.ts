@@ -9,7 +9,7 @@ import {
   PROGRESS_REPORTS_SIM,
 } from "../limits.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
-import type { RunPlan } from "../schema/run-plan.ts";
+import type { RunPlan } from "../run-plan.ts";
 import { runOpenLoop } from "./open-loop.ts";
 import type { LoadPort, MetricContext, ResultsPort, SampledLoadOptions, StartSampling } from "./sampling-ports.ts";
 import { ScenarioClock } from "./scenario-clock.ts";

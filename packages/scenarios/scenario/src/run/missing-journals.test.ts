@@ -5,7 +5,7 @@ import { formatReportTable, type Report, reportSchema } from "@kvorum/report";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology } from "@kvorum/wan";
 import { expect, test } from "vitest";
-import { loadScenario } from "./load-scenario.ts";
+import { loadScenario } from "../loading/parse-scenario.ts";
 import { runScenario } from "./run-scenario.ts";
 
 const TOPOLOGY = createTopology(

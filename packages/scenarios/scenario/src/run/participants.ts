@@ -4,8 +4,6 @@ import { type ClientId, createPrng, type DatacenterId, KvorumError, type Prng, p
 import type { Cluster, ClusterKv, ClusterNodeStatus } from "@kvorum/cluster";
 import { longestDelayMsOf } from "@kvorum/wan";
 import { OPERATION_TIMEOUT_MS, UNSCALED } from "../limits.ts";
-import { AvailabilityProbe } from "../probe/availability-probe.ts";
-import { VisibilityProbe } from "../probe/visibility-probe.ts";
 import { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import type { ClientHistory } from "../recording/client-history.ts";
 import { EventualReads } from "../recording/eventual-reads.ts";
@@ -15,6 +13,8 @@ import { workloadNamesOf } from "../schema/checked-scenario.ts";
 import { preloadShareOf } from "../schema/scale.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import { type OpenOptions, ScriptRun } from "../script/script-run.ts";
+import { AvailabilityProbe } from "../workload/probes/availability-probe.ts";
+import { VisibilityProbe } from "../workload/probes/visibility-probe.ts";
 import type { ClientRequest, WorkloadContext, WorkloadDriver } from "../workload/workload-driver.ts";
 import { WORKLOAD_KINDS } from "../workload/workload-schema.ts";
 import type { Isolation } from "./isolation-port.ts";

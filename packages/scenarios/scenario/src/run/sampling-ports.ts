@@ -1,16 +1,16 @@
 // All that the runner knows of sampling: one port that runs the load, and one that gives the results. @kvorum/sampling implements both.
 import type { Cluster, SamplingControls } from "@kvorum/cluster";
 import type { Measured } from "@kvorum/report";
-import type { JournalReader } from "../measurements/journal-reader.ts";
-import type { Prediction } from "../measurements/predict-visibility.ts";
-import type { AvailabilitySample } from "../probe/availability-probe.ts";
+import type { OutageContext } from "../analysis/outages.ts";
+import type { Prediction } from "../analysis/predict-visibility.ts";
 import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
+import type { JournalReader } from "../recording/journal-reader.ts";
 import type { RecordingListener } from "../recording/run-recorder.ts";
 import type { TimeAbove, TimeAboveQuery } from "../recording/time-above-query.ts";
-import type { RunPlan } from "../schema/run-plan.ts";
+import type { RunPlan } from "../run-plan.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import type { Timeline } from "../timeline/timeline.ts";
-import type { OutageContext } from "../traces/outages.ts";
+import type { AvailabilitySample } from "../workload/probes/availability-probe.ts";
 import type { WorkloadDriver } from "../workload/workload-driver.ts";
 import type { Findings } from "./findings.ts";
 import type { ScenarioClock } from "./scenario-clock.ts";

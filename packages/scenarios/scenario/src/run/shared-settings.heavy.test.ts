@@ -2,7 +2,7 @@ import { createSimCluster } from "@kvorum/sim-cluster";
 import { topologyFrom } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { expectationSchema } from "../expectation/expectation-schema.ts";
-import { loadScenario } from "./load-scenario.ts";
+import { loadScenario } from "../loading/parse-scenario.ts";
 import { runScenario } from "./run-scenario.ts";
 
 const topology = topologyFrom("deploy");

@@ -3,7 +3,7 @@ import { formatMs, KvorumError } from "@kvorum/base";
 import type { Cluster, SuspensionDetector } from "@kvorum/cluster";
 import { SCHEDULING_SAMPLE_INTERVAL_MS } from "@kvorum/measurements";
 import { CLOCK_JUMP_MS_MIN } from "../limits.ts";
-import type { ReplicaRecord } from "../measurements/replica-record.ts";
+import type { ReplicaRecord } from "../recording/replica-record.ts";
 
 export function suspendedRunError(cause: string): KvorumError {
   return new KvorumError("deadline_exceeded", `the run has no results: ${cause}`, {

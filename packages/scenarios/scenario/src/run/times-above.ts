@@ -2,10 +2,10 @@
 
 import { mustExist } from "@kvorum/base";
 import type { TimeAboveRow } from "@kvorum/report";
+import { roundMs } from "../analysis/exposure.ts";
+import { timeOfIntervalsAbove, timeOfLagAbove } from "../analysis/time-above.ts";
 import { timeAboveQueriesOf } from "../expectation/time-above-queries.ts";
 import { TIME_ABOVE_PERIODS_MAX } from "../limits.ts";
-import { roundMs } from "../measurements/exposure.ts";
-import { timeOfIntervalsAbove, timeOfLagAbove } from "../measurements/time-above.ts";
 import { lengthOf, type TimeAbove, type TimeAboveQuery } from "../recording/time-above-query.ts";
 import { regionsOfWorkload } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";

@@ -1,5 +1,5 @@
 // Shared by the validators of a scenario: name lookup and error reporting.
-import type { RunPlan } from "./run-plan.ts";
+import type { RunPlan } from "../run-plan.ts";
 import type { ScenarioFields } from "./scenario-fields.ts";
 
 /** Reports a problem at a path relative to the validated part. */

@@ -1,16 +1,6 @@
 // Derives a scenario's phases from its file: a warm-up, one or more measured phases, and a window for the probes.
+import type { ScenarioPhase } from "../run-plan.ts";
 import type { ScenarioFields } from "./scenario-fields.ts";
-
-/** A part of a run. `probe`: the window of the visibility probes. */
-export interface ScenarioPhase {
-  readonly name: string;
-  readonly kind: "warm-up" | "measure" | "probe";
-  readonly durationMs: number;
-  /** Every rate is multiplied by this. */
-  readonly load: number;
-  /** Whether its operations are measured. */
-  readonly recorded: boolean;
-}
 
 /** In time order, without empty phases. The built-in ones are named warm-up, measure and probe. */
 export function phasesOf({

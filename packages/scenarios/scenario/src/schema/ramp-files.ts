@@ -3,11 +3,11 @@
 // A row of an export is the mean of a period, so its rate is held until the next row. Interpolating between rows would shorten every peak.
 import { countBefore, formatCount, formatDuration, formatExactMs, KvorumError } from "@kvorum/base";
 import { DURATION_MS_MAX, RAMP_POINTS_MAX } from "../limits.ts";
+import { planRun } from "../run-plan.ts";
 import type { RampFile, RampPoint } from "../workload/load-schema.ts";
 import { findTimestamp, formatTimestamp } from "../workload/timestamp.ts";
 import type { ReportProblem } from "./checked-scenario.ts";
 import { phasesOf } from "./phases.ts";
-import { planRun } from "./run-plan.ts";
 import type { ScenarioFields } from "./scenario-fields.ts";
 
 /** One column of a file. */

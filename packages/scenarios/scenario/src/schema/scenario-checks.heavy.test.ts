@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { loadScenario } from "../run/load-scenario.ts";
+import { loadScenario } from "../loading/parse-scenario.ts";
 import { MINIMAL, problemsOf } from "../testing/minimal-scenario.ts";
 import { runText } from "../testing/run-text.ts";
 

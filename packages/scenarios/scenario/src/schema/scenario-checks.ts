@@ -2,12 +2,12 @@
 import { formatDuration } from "@kvorum/base";
 import type { z } from "zod";
 import { DURATION_MS_MAX, RAMP_REPEATED_POINTS_MAX, RATE_PER_SECOND_MAX } from "../limits.ts";
+import { planRun } from "../run-plan.ts";
 import { expectedArrivals } from "../workload/arrivals.ts";
 import { pointsOf } from "../workload/load-schema.ts";
 import { type CheckedScenario, type ReportProblem, requireOneOf, workloadNamesOf } from "./checked-scenario.ts";
 import { checkExpectation } from "./expectation-checks.ts";
 import { phasesOf } from "./phases.ts";
-import { planRun } from "./run-plan.ts";
 import { checkScale } from "./scale.ts";
 import type { ScenarioFields } from "./scenario-fields.ts";
 import { checkTimeline } from "./timeline-checks.ts";

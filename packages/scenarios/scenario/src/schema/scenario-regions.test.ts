@@ -1,7 +1,7 @@
 import { mustExist } from "@kvorum/base";
 import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
-import { loadScenario } from "../run/load-scenario.ts";
+import { loadScenario } from "../loading/parse-scenario.ts";
 import { MINIMAL } from "../testing/minimal-scenario.ts";
 import { findRegionProblems } from "./scenario-regions.ts";
 

@@ -1,12 +1,12 @@
 // How much a scenario writes. Sampling leaves out reads and time, but simulates every write of a window, so these limits hold at any scale.
 import { formatBytes, KvorumError } from "@kvorum/base";
 import { STORED_BYTES, WRITE_RATE_MAX } from "../limits.ts";
+import type { RunPlan } from "../run-plan.ts";
 import { expectedArrivals } from "../workload/arrivals.ts";
 import { sharesOf } from "../workload/kinds/kv-mix.ts";
 import { sizesFrom } from "../workload/value-sizes.ts";
 import type { Workload } from "../workload/workload-schema.ts";
 import type { CheckedScenario, ReportProblem } from "./checked-scenario.ts";
-import type { RunPlan } from "./run-plan.ts";
 
 export function checkWriteRates({ scenario, plan }: CheckedScenario, reportProblem: ReportProblem): void {
   const peakOf = (unit: keyof typeof WRITE_RATE_MAX): number =>

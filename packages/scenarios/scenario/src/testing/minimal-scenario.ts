@@ -1,6 +1,6 @@
 // A minimal scenario, and the validation errors of its variants.
 import { assert, KvorumError } from "@kvorum/base";
-import { loadScenario } from "../run/load-scenario.ts";
+import { loadScenario } from "../loading/parse-scenario.ts";
 
 /** Valid by itself; tests add invalid parts. */
 export const MINIMAL = `name: minimal

@@ -3,7 +3,7 @@
 import { type Report, reportSchema } from "@kvorum/report";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology, type TopologyInput } from "@kvorum/wan";
-import { loadScenario } from "../run/load-scenario.ts";
+import { loadScenario } from "../loading/parse-scenario.ts";
 import { runScenario } from "../run/run-scenario.ts";
 
 export async function runText(text: string, topology: TopologyInput): Promise<Report> {

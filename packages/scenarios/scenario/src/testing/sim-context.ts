@@ -5,7 +5,7 @@ import type { ClusterKv } from "@kvorum/cluster";
 import { createCluster, type EmulatedCluster } from "@kvorum/sim-cluster";
 import { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import { RunRecorder } from "../recording/run-recorder.ts";
-import type { PlacedPhase } from "../schema/run-plan.ts";
+import type { PlacedPhase } from "../run-plan.ts";
 import type { WorkloadContext, WorkloadDriver } from "../workload/workload-driver.ts";
 import { WORKLOAD_KINDS, type Workload, workloadSchema } from "../workload/workload-schema.ts";
 

@@ -1,5 +1,7 @@
-import { Gate, VirtualClock, VirtualTimeline } from "@kvorum/transport";
 import { expect, test } from "vitest";
+import { Gate } from "../timeline/gate.ts";
+import { VirtualTimeline } from "../timeline/timeline.ts";
+import { VirtualClock } from "../timeline/virtual-clock.ts";
 import { DatacenterClock } from "./datacenter-clock.ts";
 
 function gateOn(timeline: VirtualTimeline): Gate {

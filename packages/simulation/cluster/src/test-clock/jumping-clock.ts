@@ -4,7 +4,8 @@
 // therefore lacks the jumps that it spans, and is converted here.
 import { createInstantMs, createWallMs, type InstantMs, type WallMs } from "@kvorum/base";
 import type { CancelTimer } from "@kvorum/replica";
-import { EventHeap, type ScheduledEvent, type VirtualClock } from "@kvorum/transport";
+import { EventHeap, type ScheduledEvent } from "../timeline/event-heap.ts";
+import type { VirtualClock } from "../timeline/virtual-clock.ts";
 import { CLOCK_STEPS_PER_MS, JUMP } from "./limits.ts";
 
 interface Jump {
