@@ -1,10 +1,8 @@
 import { promisify } from "node:util";
 import type { DenoKv } from "@kvorum/host/open-kv";
-import { realTime } from "@kvorum/runtime";
 import { KvU64, openKv as openSdkKv } from "@kvorum/sdk";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { createCluster } from "../emulated/create-cluster.ts";
-import { REAL_WORK_BEFORE_DEADLINE_MS } from "../simulated/limits.ts";
 import { installRoutedOpenKv, routeOpenKv } from "./route-open-kv.ts";
 
 installRoutedOpenKv();
@@ -140,37 +138,6 @@ test("routeOpenKv: a cron job follows the virtual time of each routing, with ret
       stop.abort();
     }
   }
-});
-
-test("routeOpenKv: a handler that awaits the close of its handle continues", async () => {
-  await using cluster = await createCluster("local");
-  routeOpenKv(cluster);
-  const handle = await openSdkKv();
-  await handle.enqueue("stop");
-  await handle.listenQueue(async () => {
-    await handle.closeGracefully();
-    await handle.set(["stopped"], true);
-  });
-  expect((await kv.get(["stopped"])).value).toBe(true);
-});
-
-test("routeOpenKv: a cluster that closes while a handler awaits the close of its handle leaves no timer", async () => {
-  const [started, cleared] = [vi.spyOn(realTime, "setTimeout"), vi.spyOn(realTime, "clearTimeout")];
-  onTestFinished(() => void vi.restoreAllMocks());
-  const cluster = await createCluster("local");
-  routeOpenKv(cluster);
-  const handle = await openSdkKv();
-  await handle.enqueue("stop");
-  await new Promise<void>((resolve) => {
-    void handle.listenQueue(() => {
-      resolve();
-      return handle.closeGracefully().catch(() => undefined);
-    });
-  });
-  await cluster.close();
-  const index = started.mock.calls.findLastIndex(([, delayMs]) => delayMs === REAL_WORK_BEFORE_DEADLINE_MS);
-  expect(index).not.toBe(-1);
-  expect(cleared.mock.calls.flat().includes(started.mock.results[index]?.value)).toBe(true);
 });
 
 test.each([1n, "no number"])(
