@@ -14,8 +14,8 @@ export {
   type RaceReport,
   type RouteRoundTrips,
   summaryOfRaceReport,
-  unusedIdWarnings,
   type WriteLine,
+  withoutUnusedIdWarnings,
 } from "./races/race-report.ts";
 export { detailsOfRead, mergeReads, READ_LABELS, type ReadResult } from "./races/read-results.ts";
 export type {

@@ -136,34 +136,26 @@ export function comparable(name: string): string {
 }
 
 export function unusedIdWarnings(accept: readonly string[], findings: readonly Finding[]): string[] {
-  const unused = accept.filter((id) => !findings.some(({ ids }) => ids.includes(id)));
-  return unused.map((id) => `the accepted id ${JSON.stringify(id)} matches no finding`);
+  return accept.filter((id) => !findings.some(({ ids }) => ids.includes(id))).map(unusedIdWarning);
 }
 
-/** Findings with one cause at one line become one. @param accept the ids that all the searches were given */
+/** For a caller that decides again whether these ids are unused. A report's JSON has its warnings only as text. */
+export function withoutUnusedIdWarnings(warnings: readonly string[], ids: readonly string[]): string[] {
+  const removed = new Set(ids.map(unusedIdWarning));
+  return warnings.filter((warning) => !removed.has(warning));
+}
+
+function unusedIdWarning(id: string): string {
+  return `the accepted id ${JSON.stringify(id)} matches no finding`;
+}
+
+/** @param accept the ids that all the searches were given */
 export function mergeRaceReports(reports: readonly RaceReport[], accept: readonly string[]): RaceReport {
-  const findings: Finding[] = [];
-  const causeOf = ({ kind, cause, site, ids, isAccepted }: Finding): string =>
-    [kind, cause, site || ids, isAccepted].join(" ");
-  for (const report of reports) {
-    // Two findings of one report have different causes, even at the same line.
-    const earlier = findings.map(causeOf);
-    for (const finding of report.findings) {
-      const at = earlier.indexOf(causeOf(finding));
-      const same = findings[at];
-      findings[same === undefined ? findings.length : at] = {
-        ...(same ?? finding),
-        pairs: [...(same?.pairs ?? []), ...finding.pairs],
-        routes: [...new Set([...(same?.routes ?? []), ...finding.routes])],
-        ids: [...new Set([...(same?.ids ?? []), ...finding.ids])],
-      };
-    }
-  }
-  findings.sort((a, b) => Number(b.kind === "race") - Number(a.kind === "race"));
+  const findings = mergeFindings(reports);
   const sum = (field: "pairs" | "exhaustivePairs" | "outOfTimePairs" | "runs" | "requests"): number =>
     reports.reduce((total, report) => total + (report[field] ?? 0), 0);
-  const outdated = unusedIdWarnings(accept, []);
-  const warnings = new Set(reports.flatMap((report) => report.warnings).filter((text) => !outdated.includes(text)));
+  // An id that one search did not use may match a finding of another.
+  const warnings = withoutUnusedIdWarnings([...new Set(reports.flatMap((report) => report.warnings))], accept);
   const notChecked = reports.flatMap((report) => report.notChecked);
   return {
     ok: isPassing(findings, sum("pairs"), notChecked),
@@ -181,6 +173,37 @@ export function mergeRaceReports(reports: readonly RaceReport[], accept: readonl
       failedCalls: mergeFailedCalls(reports.flatMap(({ failedCalls = [] }) => failedCalls)),
       routes: slowestByRoute(reports.flatMap(({ routes = [] }) => routes)),
     }),
+  };
+}
+
+/** Findings with one cause at one line become one. Races come first. */
+function mergeFindings(reports: readonly RaceReport[]): readonly Finding[] {
+  const causeOf = ({ kind, cause, site, ids, isAccepted }: Finding): string =>
+    [kind, cause, site || ids, isAccepted].join(" ");
+  const merged: Finding[] = [];
+  for (const { findings } of reports) {
+    // Two findings of one report have different causes, even at the same line.
+    const earlier = merged.map(causeOf);
+    for (const finding of findings) {
+      const at = earlier.indexOf(causeOf(finding));
+      const same = merged[at];
+      if (same === undefined) {
+        merged.push(combineFindings([finding]));
+      } else {
+        merged[at] = combineFindings([same, finding]);
+      }
+    }
+  }
+  return merged.sort((a, b) => Number(b.kind === "race") - Number(a.kind === "race"));
+}
+
+/** The first finding, with the pairs, routes and ids of all. */
+function combineFindings(findings: readonly [Finding, ...Finding[]]): Finding {
+  return {
+    ...findings[0],
+    pairs: findings.flatMap(({ pairs }) => pairs),
+    routes: [...new Set(findings.flatMap(({ routes }) => routes))],
+    ids: [...new Set(findings.flatMap(({ ids }) => ids))],
   };
 }
 

@@ -21,28 +21,39 @@ export class SharedLines {
     this.#print = print;
   }
 
-  add(region: string, { stream, text }: OutputLine): void {
-    const lastOwn = this.#waiting.findLastIndex(({ regions }) => regions.includes(region));
-    const same = this.#waiting.findIndex((line, i) => i > lastOwn && line.stream === stream && line.text === text);
-    const line = this.#waiting[same];
-    if (line === undefined) {
-      const timer = setTimeout(
-        () => this.#release(this.#waiting.findIndex((other) => other.timer === timer) + 1),
-        LINE_WAIT_MS,
-      );
-      // Directly after the copy's previous line, so that it can still share those that follow.
-      this.#waiting.splice(lastOwn + 1, 0, { stream, text, regions: [region], timer });
-      this.#release(this.#waiting.length - WAITING_LINES_MAX);
-    } else if (line.regions.push(region) === this.#copies) {
-      this.#release(same + 1);
+  add(region: string, line: OutputLine): void {
+    // A copy's lines stay in order, so this one belongs after its previous one.
+    const start = this.#waiting.findLastIndex(({ regions }) => regions.includes(region)) + 1;
+    const same = this.#waiting.slice(start).find(({ stream, text }) => stream === line.stream && text === line.text);
+    if (same === undefined) {
+      // As early as it may be, so that the copy can still share the lines that follow.
+      this.#insert(start, region, line);
+      return;
+    }
+    same.regions.push(region);
+    if (same.regions.length === this.#copies) {
+      this.#releaseThrough(same);
     }
   }
 
   flush(): void {
-    this.#release(this.#waiting.length);
+    this.#releaseFirst(this.#waiting.length);
   }
 
-  #release(count: number): void {
+  #insert(at: number, region: string, { stream, text }: OutputLine): void {
+    const timer = setTimeout(() => this.#releaseThrough(line), LINE_WAIT_MS);
+    const line: Waiting = { stream, text, regions: [region], timer };
+    this.#waiting.splice(at, 0, line);
+    if (this.#waiting.length > WAITING_LINES_MAX) {
+      this.#releaseFirst(1);
+    }
+  }
+
+  #releaseThrough(line: Waiting): void {
+    this.#releaseFirst(this.#waiting.indexOf(line) + 1);
+  }
+
+  #releaseFirst(count: number): void {
     for (const line of this.#waiting.splice(0, count)) {
       clearTimeout(line.timer);
       for (const label of line.regions.length === this.#copies ? ["all"] : line.regions) {
