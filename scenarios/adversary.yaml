@@ -13,7 +13,6 @@ name: adversary
 title: Reading your own write at eventual mostly works on a laptop, and fails under the adversary
 description: >-
   The same application with eventual reads and with a session, on three local replicas, with the adversary on.
-temporaryDatabase: true
 topology: local
 adversary: 500ms
 duration: 8s

@@ -14,7 +14,6 @@ title: The leader can receive but cannot send
 description: >-
   The leader's outgoing messages are dropped, and its incoming ones arrive. How long does the cluster take to detect it,
   and what do clients notice?
-temporaryDatabase: true
 topology: deploy
 phases:
   - { name: whole, duration: 3s }

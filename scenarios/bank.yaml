@@ -13,7 +13,6 @@
 name: bank
 title: Money moves while datacenters fail, and every snapshot adds up
 description: Checked transfers, and strong and eventual snapshots on three continents, under random faults.
-temporaryDatabase: true
 topology: deploy
 duration: 14s
 workloads:

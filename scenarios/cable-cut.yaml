@@ -13,7 +13,6 @@ title: A submarine cable is cut, and lag follows the longer route
 description: >-
   The round trip between Virginia and Singapore more than doubles for six seconds under load. Does the lag follow and
   recover, and are other regions affected?
-temporaryDatabase: true
 topology: deploy
 phases:
   - { name: short-way, duration: 4s }

@@ -37,7 +37,6 @@ export const scenario = defineScenario(
     description:
       "Ada in Virginia and Chen in Singapore fill one cart with blind writes, and another with versionstamp checks.",
     topology: "deploy",
-    temporaryDatabase: true,
     duration: "14s",
     expectations: [
       { metric: "workload", workload: "play", count: "blindAdded", equals: 2 * THINGS_EACH },

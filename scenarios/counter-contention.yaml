@@ -11,7 +11,6 @@
 name: counter-contention
 title: A hot counter, incremented by sum and by read-modify-write
 description: Clients in Frankfurt increment the same counter, with a sum mutation and with a checked read-modify-write.
-temporaryDatabase: true
 topology: deploy
 duration: 14s
 workloads:

@@ -11,7 +11,6 @@ description: >-
   Writes follow a daily curve from 40 to 270 a second, and Singapore reads ten times as often. When does Singapore fall behind, and
   how many of its reads are stale?
 clocks: [sim]
-temporaryDatabase: true
 topology:
   extends: deploy
   links:

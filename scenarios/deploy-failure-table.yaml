@@ -24,7 +24,6 @@ title: The published failure table of classic Deno Deploy
 description: >-
   A datacenter of the primary region is lost, then a replica region, then the primary region itself. How much is lost
   each time, and when do writes resume?
-temporaryDatabase: true
 topology: deploy
 regionLease: 2s
 phases:

@@ -20,7 +20,6 @@ title: The published latency table of classic Deno Deploy
 description: >-
   Strong and eventual read latency in Virginia, Frankfurt, the Netherlands, California and Hong Kong, compared with the
   published table, within 3 ms or 10 %.
-temporaryDatabase: true
 topology:
   extends: deploy
   name: deploy-as-published

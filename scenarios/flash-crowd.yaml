@@ -13,7 +13,6 @@
 name: flash-crowd
 title: Seven times the load on slow disks is shed, and leaves no backlog
 description: A load spike hits a cluster that limits operations in flight and rejects the rest with resource_exhausted.
-temporaryDatabase: true
 topology: deploy
 operationsOpenMax: 20
 phases:

@@ -15,7 +15,6 @@ title: A slow disk, another slow disk, a slow link
 description: >-
   A follower's disk takes 80 ms longer per flush, then the leader's, then the round trip to Singapore doubles. Which
   clients are affected, and what helps?
-temporaryDatabase: true
 topology: deploy
 phases:
   - { name: healthy, duration: 3s }

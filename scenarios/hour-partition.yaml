@@ -12,7 +12,6 @@ description: >-
   Singapore is cut off for an hour while Virginia writes 1 MB/s to a database of 5 GB. The link between them carries 10 MB/s. How
   long does Singapore take to catch up?
 clocks: [sim]
-temporaryDatabase: true
 topology:
   extends: deploy
   links:

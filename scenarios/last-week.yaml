@@ -11,7 +11,6 @@ description: >-
   The objective allows lag above one second in Singapore for 1% of the week, which is 100 minutes. How much of that does twice
   last week's traffic use?
 clocks: [sim]
-temporaryDatabase: true
 topology:
   extends: deploy
   links:

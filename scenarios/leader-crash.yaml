@@ -14,7 +14,6 @@ title: The leader dies under load, and nothing acknowledged is lost
 description: >-
   The leader's process is killed twice. How long are writes unavailable, what do remote readers notice, and is every
   acknowledged write applied exactly once?
-temporaryDatabase: true
 topology: deploy
 phases:
   - { name: quiet, duration: 3s }

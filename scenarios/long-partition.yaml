@@ -13,7 +13,6 @@ title: A long partition behind a thin link
 description: >-
   Singapore is cut off for 20 seconds while Virginia keeps writing, and the link between them carries 400 kB/s. How long does
   Singapore take to catch up, and how much data is at risk meanwhile?
-temporaryDatabase: true
 topology:
   extends: deploy
   links:

@@ -12,7 +12,6 @@
 name: noisy-neighbour
 title: Large values saturate a slow link, and only the region behind it lags
 description: A tenant writes 60 kB values while the link to Singapore carries 400 kB per second; Frankfurt is the control group.
-temporaryDatabase: true
 topology: deploy
 phases:
   - { name: before, duration: 5s }

@@ -13,7 +13,6 @@ title: The primary region moves to Frankfurt and nothing is lost
 description: >-
   A planned failover under load. How long are writes unavailable, is anything lost, and which clients pay the WAN round
   trip afterwards?
-temporaryDatabase: true
 topology: deploy
 phases:
   - { name: in-virginia, duration: 4s }

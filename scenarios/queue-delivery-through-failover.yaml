@@ -11,7 +11,6 @@
 name: queue-delivery-through-failover
 title: Every message is delivered through a leader crash and a planned failover
 description: Producers and listeners in two regions while the leader crashes and the primary region moves to Frankfurt.
-temporaryDatabase: true
 topology: deploy
 duration: 18s
 workloads:

@@ -16,7 +16,6 @@ title: An eventual read can miss your own write, and a session cannot
 description: >-
   Two groups of users in Frankfurt write and immediately read back, one with eventual reads and one with a session,
   while the replication link to their region becomes slow.
-temporaryDatabase: true
 topology: deploy
 phases:
   - { name: calm, duration: 6s }

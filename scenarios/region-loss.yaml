@@ -17,7 +17,6 @@ title: The primary region is lost under load; Frankfurt takes over and reports t
 description: >-
   All of us-east4 is cut off and then dies. A forced failover makes europe-west3 the primary region. Which acknowledged writes are
   lost, does the certificate name exactly those, and what becomes of the old region's branch when it comes back?
-temporaryDatabase: true
 topology: deploy
 regionLease: 2s
 phases:

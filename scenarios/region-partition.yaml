@@ -15,7 +15,6 @@ title: A replica region is partitioned, and its reads become stale
 description: >-
   Singapore is cut off for seven seconds. Writers in Virginia should not notice; readers in Singapore get a stale value
   or an error. How stale do reads become, and how fast is the recovery?
-temporaryDatabase: true
 topology: deploy
 phases:
   - { name: whole, duration: 4s }

@@ -12,7 +12,6 @@ name: relay-loss
 title: A region's relay dies, and its sibling takes over replication
 description: >-
   The relay of Frankfurt is killed under load and comes back later. How far does the region fall behind, and do its readers notice?
-temporaryDatabase: true
 topology: deploy
 phases:
   - { name: relayed, duration: 4s }

@@ -13,7 +13,6 @@ name: rolling-restart
 title: Every datacenter is restarted in turn under load
 description: >-
   Seven sequential restarts, each after the previous datacenter has caught up, with a probe that writes every 50 ms.
-temporaryDatabase: true
 topology: deploy
 duration: 26s
 workloads:

@@ -10,7 +10,6 @@ title: Users in São Paulo, Sydney and Mumbai
 description: >-
   Three groups of users mostly read, and none of them has a replica nearby. What do their operations cost?
 clocks: [sim]
-temporaryDatabase: true
 topology: deploy
 duration: 10s
 workloads:

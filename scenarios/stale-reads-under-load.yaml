@@ -14,7 +14,6 @@ title: Ten times the writes, the same lag, several times the stale reads
 description: >-
   Clients in Virginia write twenty hot keys, first at a low rate and then at a high one. Frankfurt and Singapore read
   them with eventual consistency throughout.
-temporaryDatabase: true
 topology: deploy
 warmup: 1s
 phases:

@@ -10,7 +10,6 @@ title: Replication over a thin link to Singapore
 description: >-
   Clients in Virginia write 4 kB values, and the link to Singapore carries 400 kB/s. How much load fits before Singapore
   falls behind?
-temporaryDatabase: true
 topology:
   extends: deploy
   links:

@@ -16,7 +16,6 @@ description: >-
   arrival.
 # On processes, opening a client takes longer than replicating an entry, so the race needs virtual time.
 clocks: [sim]
-temporaryDatabase: true
 topology: deploy
 phases:
   - { name: calm, duration: 7s }

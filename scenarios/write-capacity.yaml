@@ -10,7 +10,6 @@ title: How many writes fit
 description: >-
   Clients in Virginia write 100 bytes at a high rate. Which is the bottleneck: a link, a disk or a CPU?
 clocks: [sim]
-temporaryDatabase: true
 topology:
   extends: deploy
   machine:

@@ -11,7 +11,6 @@
 name: ycsb
 title: YCSB a to f from Frankfurt, against a leader in Virginia
 description: Six mixes in six phases; what each costs far from the leader, and how stale its reads are.
-temporaryDatabase: true
 topology: deploy
 phases:
   - { name: a, duration: 3s }

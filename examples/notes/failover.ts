@@ -9,7 +9,6 @@ export const scenario = defineScenario({
   application: () => import("./db.ts"),
   setup: (_, { app }) => app.seedNotes(),
   topology: "deploy",
-  temporaryDatabase: true,
   regionLease: "2s",
   warmup: "1s",
   duration: "40s",

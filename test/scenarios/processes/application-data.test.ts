@@ -42,18 +42,18 @@ async function run(client) {
   assert.equal((await client.get(["cart", 1])).value, 1);
 }
 export const scenario = defineScenario({
-  name: "handles", topology: "topology.json", temporaryDatabase: true, duration: "1s",
+  name: "handles", topology: "topology.json", duration: "1s",
   workloads: [{ kind: "function", name: "run", clientRegion: "us-east4", ratePerSecond: 10, run }],
 });`;
 
-/** It names no temporary database, and its application opens a store by a path. */
+/** It uses the real data, and its application opens a store by a path. */
 const STORE_FILES = {
   "shop.mjs": `const kv = await Deno.openKv("./shop.db");
     export const sell = async () => kv.set(["sold"], (await kv.get(["stock"])).value);`,
   "store.mjs": `import { strict as assert } from "node:assert";
     import { defineScenario } from "kvorum/scenario";
     export const scenario = defineScenario({
-      name: "store", topology: "topology.json", duration: "1s", application: () => import("./shop.mjs"),
+      name: "store", topology: "topology.json", temporaryDatabase: false, duration: "1s", application: () => import("./shop.mjs"),
       setup: (kv) => kv.set(["stock"], 10),
       workloads: [{ kind: "function", name: "sell", clientRegion: "us-east4", ratePerSecond: 10, run: (_, { app }) => app.sell() }],
       teardown: async (kv) => assert.equal((await kv.get(["sold"])).value, 10),
@@ -112,8 +112,8 @@ async function contentsOf(workplace: Workplace, cluster: UpDocument): Promise<re
 }
 
 /** Requires the checks that do not depend on this machine's speed. */
-async function run(workplace: Workplace, { cluster }: UpDocument, name: string): Promise<Report & { stderr: string }> {
-  const { stdout, stderr } = await workplace.run("run", name, "--cluster", cluster, "--json");
+async function run(workplace: Workplace, { cluster }: UpDocument, name: string): Promise<Report> {
+  const { stdout } = await workplace.run("run", name, "--cluster", cluster, "--json");
   const report = JSON.parse(stdout) as Report;
   expect(report.checks, stdout).toBeDefined();
   expect
@@ -122,7 +122,7 @@ async function run(workplace: Workplace, { cluster }: UpDocument, name: string):
       name,
     )
     .toEqual([]);
-  return { ...report, stderr };
+  return report;
 }
 
 /** A scenario is refused while an earlier one has left the primary region elsewhere. */
@@ -178,14 +178,14 @@ test("application data: concurrent scenarios and scripts, the console and a fail
   symlinkSync(join(KVORUM, "..", ".."), join(workplace.directory, "node_modules", "kvorum"), "junction");
   await workplace.json("scenario", "new", "lag.mts", "--topology", "topology.json");
   const own = { probes: PROBES, workloads: ["queue", "expiry", "database"].map(workloadOf) };
-  writeScenario(workplace, "released", own);
-  const [lag] = await Promise.all(["replication-lag", "lag.mts", "released"].map((it) => run(workplace, cluster, it)));
+  writeScenario(workplace, "real", { ...own, temporaryDatabase: false });
+  const [lag] = await Promise.all(["replication-lag", "lag.mts", "real"].map((it) => run(workplace, cluster, it)));
   expect(await contentsOf(workplace, cluster)).toEqual(before);
   expect(lag?.consistency?.strong).toBeGreaterThan(0);
   expect(lag?.regions.find(({ region }) => region === "europe-west3")?.staleReads.stale).toBeGreaterThan(0);
   expect(new Set(lag?.staleGroups.map(({ keyPrefix }) => keyPrefix))).toEqual(new Set(['["cart"]']));
 
-  writeScenario(workplace, "kinds", { temporaryDatabase: true, workloads: KINDS.map(workloadOf) });
+  writeScenario(workplace, "kinds", { workloads: KINDS.map(workloadOf) });
   writeFileSync(join(workplace.directory, "handles.mjs"), HANDLES_SCRIPT);
   await Promise.all(["kinds", "kinds", "handles"].map((name) => run(workplace, cluster, name)));
   await useConsole(workplace, writeScenario(workplace, "long", { ...own, duration: "5m" }));
@@ -214,7 +214,7 @@ test("application data: a run cleans up after Ctrl-C, and after a killed run", {
   const cluster = await startSmallCluster(workplace);
   using kv = await open(cluster);
   const before = await kv.listDatabases();
-  writeScenario(workplace, "long", { temporaryDatabase: true, duration: "5m", workloads: [workloadOf("kv")] });
+  writeScenario(workplace, "long", { duration: "5m", workloads: [workloadOf("kv")] });
   for (const signal of ["SIGKILL", "SIGINT"] as const) {
     const known = (await kv.listDatabases()).map(({ name }) => name);
     const child = workplace.start("run", "long", "--cluster", cluster.cluster);
@@ -227,24 +227,22 @@ test("application data: a run cleans up after Ctrl-C, and after a killed run", {
   expect(await kv.listDatabases()).toEqual(before);
 });
 
-test("application data: a file without the setting warns and writes there, while the application is busy", {
+test("application data: temporaryDatabase: false writes there, while the application is busy", {
   tags: ["full"],
 }, async () => {
   await using workplace = new Workplace();
   const cluster = await startSmallCluster(workplace);
   using kv = await open(cluster, { region: "us-east4" });
   using far = await open(cluster, { region: "europe-west3" });
-  writeScenario(workplace, "released", { probes: PROBES, workloads: [workloadOf("kv")] });
-  expect((await run(workplace, cluster, "released")).stderr).not.toContain("temporaryDatabase");
-  await kv.enqueue("due");
+  writeScenario(workplace, "real", { temporaryDatabase: false, probes: PROBES, workloads: [workloadOf("kv")] });
   let isRunning = true;
-  const running = run(workplace, cluster, "released").finally(() => {
+  const running = run(workplace, cluster, "real").finally(() => {
     isRunning = false;
   });
   while (isRunning) {
     await Promise.all([kv.set(["app"], 1), far.get(["app"], { consistency: "eventual" })]);
   }
-  expect((await running).stderr).toMatch(/holds \d+ records and 1 queued message.*temporaryDatabase: true/);
+  await running;
   expect(new Set(await Array.fromAsync(kv.list({ prefix: [] }), ({ key }) => key[0]))).toEqual(
     new Set(["app", "scenario"]),
   );

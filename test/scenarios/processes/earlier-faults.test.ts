@@ -57,7 +57,6 @@ test.for(SEEDS)("run: names the faults and settings that it finds, and leaves th
   save("lag.yaml", {
     name: "lag",
     topology: "three.json",
-    temporaryDatabase: true,
     duration: ending === "interrupted" ? "10m" : "3s",
     adversary,
     workloads: [

@@ -53,8 +53,7 @@ export function scenarioFromProfile({ directory, file, name, from, topology: giv
 #   kvorum sweep ${name} --vary 'workloads.*.ratePerSecond=10..200'
 #   kvorum sweep ${name} --placement
 name: ${name}
-${fieldText("topology", topologyReference(named, { directory, file }))}temporaryDatabase: true
-warmup: 2s
+${fieldText("topology", topologyReference(named, { directory, file }))}warmup: 2s
 duration: ${durationS}s
 ${fieldText("workloads", workloads)}expectations:
   - { metric: saturation.count, equals: 0 }

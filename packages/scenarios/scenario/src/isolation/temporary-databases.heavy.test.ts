@@ -97,7 +97,6 @@ test.each([
   await using cluster = await createSimCluster({ topology, seed: 1 });
   const scenario = loadScenario(`
 name: failover
-temporaryDatabase: true
 duration: 20s
 workloads: [{ clientRegion: europe-west3, ratePerSecond: 5, keys: { count: 5 }, mix: { write: 50, strongRead: 50 } }]
 timeline:

@@ -13,7 +13,7 @@ test("loadScenario: a minimal file gets every default", () => {
     name: "minimal",
     clocks: ["live", "sim"],
     topology: "deploy",
-    temporaryDatabase: false,
+    temporaryDatabase: true,
     seed: 1,
     regionLeaseMs: null,
     scale: 1,

@@ -7,8 +7,6 @@
 name: NAME
 title: Every snapshot of all accounts adds up
 topology: deploy
-# With --cluster, keeps the run out of the application's data.
-temporaryDatabase: true
 duration: 10s
 workloads:
   # A name, for expectations and the report.

@@ -8,8 +8,6 @@
 name: NAME
 title: The primary region moves to Frankfurt
 topology: deploy
-# With --cluster, keeps the run out of the application's data.
-temporaryDatabase: true
 # Parts of the measured time, instead of a duration: expectations may name one.
 phases:
   - { name: before, duration: 5s }

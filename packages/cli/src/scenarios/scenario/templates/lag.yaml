@@ -8,8 +8,6 @@ name: NAME
 title: Reads in Frankfurt, writes in Virginia
 # A preset, a topology file relative to this one, or an inline topology.
 topology: deploy
-# With --cluster, keeps the run out of the application's data.
-temporaryDatabase: true
 # The seed determines all random choices: keys, arrivals, links, random faults.
 seed: 1
 # Unmeasured load, then the measured time.

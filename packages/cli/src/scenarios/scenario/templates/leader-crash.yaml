@@ -6,8 +6,6 @@
 name: NAME
 title: The leader crashes, and another voter is elected
 topology: deploy
-# With --cluster, keeps the run out of the application's data.
-temporaryDatabase: true
 duration: 12s
 workloads:
   - clientRegion: us-east4

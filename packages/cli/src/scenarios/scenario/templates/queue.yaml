@@ -6,8 +6,6 @@
 name: NAME
 title: Every message is delivered while the leader changes
 topology: deploy
-# With --cluster, keeps the run out of the application's data.
-temporaryDatabase: true
 duration: 12s
 workloads:
   - name: orders

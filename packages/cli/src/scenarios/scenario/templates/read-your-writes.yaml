@@ -7,8 +7,6 @@
 name: NAME
 title: A session reads its own writes
 topology: deploy
-# With --cluster, keeps the run out of the application's data.
-temporaryDatabase: true
 duration: 10s
 workloads:
   - name: eventual-people
