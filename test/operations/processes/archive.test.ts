@@ -82,7 +82,7 @@ test("archive: restores from S3 equal the history, with the archiver and the lea
   const all = [...bank.commits.keys()].sort();
   await untilArchived(place, BUCKET, all.at(-1) ?? "");
   expect((await place.run("doctor", "--cluster", up.cluster)).stdout).toMatch(
-    /archive: the newest restorable point is [\d.]+ s old/,
+    /archive: the newest restorable point is [\d.]+ m?s old/,
   );
   for (const archiver of archivers) {
     archiver.kill("SIGTERM");

@@ -57,7 +57,7 @@ test("a dead primary region: get says where reads work and how to restore writes
   );
   const { stdout } = await workplace.run("failover", "--to", "west", "--force");
   expect(stdout).toMatch(
-    /\nno leader in east had been heard for [\d.]+ s; [\d.]+ s from the command to the next acknowledged write\n/,
+    /\nno leader in east had been heard for [\d.]+ m?s; [\d.]+ m?s from the command to the next acknowledged write\n/,
   );
   const { leader } = await statusWhen(workplace, (status) => status.leader !== null);
   expect(leader).toMatch(/^west-/);

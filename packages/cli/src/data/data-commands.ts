@@ -1,6 +1,6 @@
 // The data commands, both standalone and in a shell. The simplest are defined here: get, set, delete and atomic.
 
-import { formatLatency } from "@kvorum/base";
+import { formatRoughMs } from "@kvorum/base";
 import { encodeJsonValue } from "@kvorum/sdk/typed-json";
 import { formatValue, parseKeyText, parseValueText } from "@kvorum/sdk/value-text";
 import { type Command, Option } from "commander";
@@ -136,7 +136,7 @@ async function deleteKey(context: CliContext, keyText: string, options: WriteOpt
   const versionstamp = result.ok ? result.versionstamp : null;
   return {
     document: { ok: result.ok, versionstamp, bookmark, tookMs },
-    text: `deleted at versionstamp ${versionstamp} in ${formatLatency(tookMs)}\n`,
+    text: `deleted at versionstamp ${versionstamp} in ${formatRoughMs(tookMs)}\n`,
   };
 }
 

@@ -1,6 +1,6 @@
 // A client of a local cluster for the duration of one command.
 
-import { formatLatency, KvorumError, type Region, shellWord } from "@kvorum/base";
+import { formatRoughMs, KvorumError, type Region, shellWord } from "@kvorum/base";
 import { ofOneHistory } from "@kvorum/cluster";
 import {
   ClusterConnections,
@@ -179,7 +179,7 @@ async function addressesOf(record: ClusterRecord): Promise<readonly string[]> {
  */
 export function formatProvenance({ datacenter, ageMs, strong }: KvProvenance, tookMs?: number): string {
   const age = ageMs === null ? "of unknown age" : `at most ${Math.ceil(ageMs)} ms old`;
-  const took = tookMs === undefined ? "" : ` in ${formatLatency(tookMs)}`;
+  const took = tookMs === undefined ? "" : ` in ${formatRoughMs(tookMs)}`;
   return strong ? `strong read served by ${datacenter}${took}` : `read at ${datacenter}${took}, ${age}`;
 }
 

@@ -1,6 +1,6 @@
 // Reports the result of a commit.
 
-import { counted, formatLatency } from "@kvorum/base";
+import { counted, formatRoughMs } from "@kvorum/base";
 import type { Kv, KvCommitError, KvCommitResult } from "@kvorum/sdk";
 import { timed } from "./client.ts";
 import type { CommandReport } from "./run-command.ts";
@@ -15,7 +15,7 @@ export async function reportCommit(
   if (!result.ok) {
     return {
       document: { ok: false, versionstamp: null, bookmark, tookMs },
-      text: `not committed: a check failed (${formatLatency(tookMs)})\n`,
+      text: `not committed: a check failed (${formatRoughMs(tookMs)})\n`,
       exitCode: 1,
     };
   }
@@ -23,6 +23,6 @@ export async function reportCommit(
   const durable = `durable in ${counted(datacentersDurable, "datacenter")}`;
   return {
     document: { ok, versionstamp, datacentersDurable, bookmark, tookMs },
-    text: `committed at versionstamp ${versionstamp} in ${formatLatency(tookMs)}, ${durable}\n`,
+    text: `committed at versionstamp ${versionstamp} in ${formatRoughMs(tookMs)}, ${durable}\n`,
   };
 }

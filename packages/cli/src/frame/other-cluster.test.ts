@@ -6,7 +6,7 @@ const OTHER = { id: "deploy-60cdbbc2", directory: "/home/ada/play/.kvorum/cluste
 test("a second up: names the running cluster, its age, and how to address each", ({ skip }) => {
   skip(process.platform === "win32", "the expected text has POSIX paths");
   expect(otherClusterText(OTHER, { startDirectory: "/home/ada/play", nowMs: 250_000 })).toBe(
-    "a cluster is already running here: deploy-60cdbbc2, started 4 minutes ago; starting another, which commands will use by default\n" +
+    "a cluster is already running here: deploy-60cdbbc2, started 4 min ago; starting another, which commands will use by default\n" +
       "  the previous one: kvorum status --cluster .kvorum/clusters/deploy-60cdbbc2, kvorum down --cluster .kvorum/clusters/deploy-60cdbbc2\n" +
       "  to keep only the previous one: kvorum down, which stops the new one\n",
   );
@@ -14,6 +14,6 @@ test("a second up: names the running cluster, its age, and how to address each",
 
 test("a second up: a cluster started in a parent directory is named in full", () => {
   const text = otherClusterText(OTHER, { startDirectory: "/home/ada/play/src", nowMs: 7_300_000 });
-  expect(text).toContain("started 2 hours ago");
+  expect(text).toContain("started 2.0 h ago");
   expect(text).toContain(`kvorum status --cluster ${OTHER.directory}`);
 });

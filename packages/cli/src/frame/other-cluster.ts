@@ -1,6 +1,6 @@
 // Warns about a second cluster in one directory, and explains how to address each.
 import { relative } from "node:path";
-import { counted } from "@kvorum/base";
+import { formatRoughMs } from "@kvorum/base";
 import { clusterFlagOf } from "@kvorum/cluster";
 import type { ClusterRecord } from "@kvorum/launchers";
 
@@ -12,21 +12,8 @@ export function otherClusterText(
   const inside = relative(startDirectory, directory);
   const words = clusterFlagOf(inside.startsWith("..") ? directory : inside);
   return (
-    `a cluster is already running here: ${id}, started ${formatAgo(nowMs - startedAtMs)}; starting another, which commands will use by default\n` +
+    `a cluster is already running here: ${id}, started ${formatRoughMs(nowMs - startedAtMs)} ago; starting another, which commands will use by default\n` +
     `  the previous one: kvorum status${words}, kvorum down${words}\n` +
     "  to keep only the previous one: kvorum down, which stops the new one\n"
   );
-}
-
-const MINUTE_MS = 60_000;
-const MINUTES_PER_HOUR = 60;
-
-function formatAgo(agoMs: number): string {
-  const minutes = Math.floor(agoMs / MINUTE_MS);
-  if (minutes < 1) {
-    return "just now";
-  }
-  return minutes < MINUTES_PER_HOUR
-    ? `${counted(minutes, "minute")} ago`
-    : `${counted(Math.floor(minutes / MINUTES_PER_HOUR), "hour")} ago`;
 }

@@ -11,7 +11,7 @@ import {
   retireArchive,
   verifyArchive,
 } from "@kvorum/backup";
-import { counted, findDurationMs, formatDurationInWords } from "@kvorum/base";
+import { counted, findDurationMs, formatExactMs } from "@kvorum/base";
 import type { ClusterClock } from "@kvorum/cluster";
 import { mustFindCluster } from "@kvorum/launchers";
 import { InvalidArgumentError, Option } from "commander";
@@ -121,7 +121,7 @@ function describeEvent(event: ArchiverEvent): string {
     case "following":
       return `archiving ${event.history} in epoch ${event.epoch}, after index ${event.index}`;
     case "retention":
-      return `the retention is ${formatDurationInWords(event.retentionMs)}${event.warning && `; warning: ${event.warning}`}`;
+      return `the retention is ${formatExactMs(event.retentionMs)}${event.warning && `; warning: ${event.warning}`}`;
     case "gap":
       return `gap: the cluster no longer has the entries ${event.firstIndex} to ${event.lastIndex}; taking a new base`;
     case "base":
@@ -147,7 +147,7 @@ const list: Work<OutputOptions> = async ({ paint, directory }, location, { signa
     isBranch ? "discarded branch" : "",
   ]);
   const notes = histories.flatMap(({ history, description, retentionMs, warnings }) => [
-    `${history}: ${description}; retention ${retentionMs === null ? "not recorded" : formatDurationInWords(retentionMs)}`,
+    `${history}: ${description}; retention ${retentionMs === null ? "not recorded" : formatExactMs(retentionMs)}`,
     ...warnings.map((warning) => `warning: ${warning}`),
   ]);
   return {

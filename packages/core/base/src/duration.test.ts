@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { findDurationMs, formatDuration, formatDurationInWords } from "./duration.ts";
+import { findDurationMs, formatDuration } from "./duration.ts";
 
 test.for([
   ["250ms", 250],
@@ -21,15 +21,6 @@ test.for(["", "5", "s", "-1s", "1e3s", "5 minutes", "1s and", "1,5s", "5S"])(
     expect(findDurationMs(text)).toBeUndefined();
   },
 );
-
-test("formatDurationInWords: exact, with the unit spelled out", () => {
-  expect([60_000, 90_500, 129_600_000, 2_592_000_000].map(formatDurationInWords)).toEqual([
-    "1 minute",
-    "90.5 seconds",
-    "36 hours",
-    "30 days",
-  ]);
-});
 
 test("formatDuration: the largest unit without a fraction", () => {
   expect([0, 1.5, 250, 1_500, 2_000, 90_000, 3_600_000].map(formatDuration)).toEqual([

@@ -1,5 +1,4 @@
 // Human-readable durations: 250ms, 1.5s, 1m30s, 2h.
-import { counted } from "./format.ts";
 
 const UNIT_MS: ReadonlyMap<string, number> = new Map([
   ["ms", 1],
@@ -34,16 +33,4 @@ export function formatDuration(durationMs: number): string {
     1,
   ];
   return `${durationMs / unitMs}${unit}`;
-}
-
-const UNIT_WORDS = [
-  ["day", 86_400_000],
-  ["hour", 3_600_000],
-  ["minute", 60_000],
-] as const;
-
-/** For a setting whose unit is easily mistaken: 30 days, 36 hours, 1 minute, 90.5 seconds. */
-export function formatDurationInWords(durationMs: number): string {
-  const [word, unitMs] = UNIT_WORDS.find(([, inMs]) => durationMs % inMs === 0) ?? ["second", 1_000];
-  return counted(durationMs / unitMs, word);
 }

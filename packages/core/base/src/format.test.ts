@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { formatCount, formatNumber, formatRoughMs } from "./format.ts";
+import { formatCount, formatExactMs, formatNumber, formatRoughMs } from "./format.ts";
 
 test("durations: two or three digits, in a readable unit", () => {
   expect([0.04, 1.23, 9.97, 86.4, 999.6, 1_449, 99_999, 200_000].map(formatRoughMs)).toEqual([
@@ -11,6 +11,18 @@ test("durations: two or three digits, in a readable unit", () => {
     "1.4 s",
     "2 min",
     "3 min",
+  ]);
+});
+
+test("settings: exact, in the largest unit without a fraction", () => {
+  expect([0, 250, 1_250, 60_000, 90_000, 129_600_000, 2_592_000_000].map(formatExactMs)).toEqual([
+    "0 ms",
+    "250 ms",
+    "1.25 s",
+    "1 minute",
+    "90 s",
+    "36 hours",
+    "30 days",
   ]);
 });
 

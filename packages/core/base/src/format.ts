@@ -15,27 +15,25 @@ export function formatRoughMs(durationMs: number): string {
   if (durationMs < 999.5) {
     return `${durationMs < 9.95 ? Number(durationMs.toFixed(1)) : Math.round(durationMs)} ms`;
   }
-  return durationMs < 99_500
-    ? `${Number((durationMs / 1_000).toFixed(1))} s`
-    : `${Math.round(durationMs / 60_000)} min`;
-}
-
-/** Always in ms, so that the values of a column compare: 2.1 ms, 231 ms, 1400 ms. */
-export function formatLatency(durationMs: number): string {
-  return `${durationMs < 10 ? durationMs.toFixed(1) : Math.round(durationMs)} ms`;
-}
-
-/** A configured duration, which is not rounded below an hour: 250 ms, 1.25 s, 90 s. */
-export function formatExactMs(durationMs: number): string {
-  if (durationMs >= 3_600_000) {
-    return formatMs(durationMs);
+  if (durationMs < 99_500) {
+    return `${Number((durationMs / 1_000).toFixed(1))} s`;
   }
-  return durationMs < 1_000 ? `${durationMs} ms` : `${durationMs / 1_000} s`;
+  return durationMs < 7_200_000 ? `${Math.round(durationMs / 60_000)} min` : formatMs(durationMs);
 }
 
-/** Always in seconds, for elapsed time: 0.5 s, 21.0 s. */
-export function formatSeconds(durationMs: number): string {
-  return `${(durationMs / 1_000).toFixed(1)} s`;
+const UNIT_WORDS = [
+  ["day", 86_400_000],
+  ["hour", 3_600_000],
+  ["minute", 60_000],
+] as const;
+
+/** A setting, not rounded: 250 ms, 1.25 s, 90 s, 30 minutes, 36 hours. Long units are words, since 30m is mistaken for months. */
+export function formatExactMs(durationMs: number): string {
+  if (durationMs < 1_000) {
+    return `${durationMs} ms`;
+  }
+  const unit = UNIT_WORDS.find(([, unitMs]) => durationMs % unitMs === 0);
+  return unit === undefined ? `${durationMs / 1_000} s` : counted(durationMs / unit[1], unit[0]);
 }
 
 /** A measured number with two or three digits: 0, 0.42, 3.1, 44.7, 121. */

@@ -1,5 +1,5 @@
 // The doctor's check of what archivers have reported to the nodes: one finding for each destination.
-import { formatSeconds, shellWord } from "@kvorum/base";
+import { formatRoughMs, shellWord } from "@kvorum/base";
 import type { ArchiveStatus, NodeRuntime } from "@kvorum/protocol";
 import type { Finding } from "./finding.ts";
 import { ARCHIVE_AGE_MS_MAX, ARCHIVE_SILENCE_MS_MAX } from "./limits.ts";
@@ -35,7 +35,7 @@ function findingOf({ destination, ageMs, silenceMs, problem }: ArchiveStatus, cl
     };
   }
   const point = Number.isFinite(ageMs)
-    ? `the newest restorable point is ${formatSeconds(ageMs)} old`
+    ? `the newest restorable point is ${formatRoughMs(ageMs)} old`
     : "there is no restorable point";
   const detail = `${point} in ${destination}${problem && `; ${problem}`}`;
   const verdict = ageMs > ARCHIVE_AGE_MS_MAX ? "bad" : problem === "" ? "good" : "warning";

@@ -1,5 +1,5 @@
 // Compares the wall clocks of the nodes, of this machine and of the log.
-import { formatSeconds } from "@kvorum/base";
+import { formatRoughMs } from "@kvorum/base";
 import type { Problem } from "@kvorum/cluster";
 import { WALL_ROUNDING_MS } from "@kvorum/launchers";
 import type { NodeStatus } from "@kvorum/protocol";
@@ -25,7 +25,7 @@ export function clockFindings({ datacenters, statuses, isInContainers }: Answers
     Math.abs(a.wallMs - b.wallMs) > CLOCK_SKEW_MS_MAX + a.errorMs + b.errorMs;
   const [engine = here] = read;
   if (isInContainers && isOff(engine, here) && !read.some((it) => isOff(it, engine))) {
-    const detail = `the containers' clock is ${formatSeconds(Math.abs(engine.wallMs))} ${engine.wallMs > 0 ? "ahead of" : "behind"} this machine's`;
+    const detail = `the containers' clock is ${formatRoughMs(Math.abs(engine.wallMs))} ${engine.wallMs > 0 ? "ahead of" : "behind"} this machine's`;
     const remedy =
       "if this machine's time is right, restart the virtual machine that runs the containers; until then, expiries and queue delays of KV Connect clients are off by that much";
     return [{ name: "clocks", verdict: "warning", detail, remedy }];
@@ -37,7 +37,7 @@ export function clockFindings({ datacenters, statuses, isInContainers }: Answers
         // With one wrong clock among the voters, another makes the majority wrong.
         verdict: voters.includes(where) && Math.abs(wallMs - middle.wallMs) > CLOCK_TOLERANCE_MS ? "bad" : "warning",
         where,
-        what: `${formatSeconds(Math.abs(wallMs - middle.wallMs))} ${wallMs > middle.wallMs ? "ahead of" : "behind"} the others`,
+        what: `${formatRoughMs(Math.abs(wallMs - middle.wallMs))} ${wallMs > middle.wallMs ? "ahead of" : "behind"} the others`,
         remedy:
           "run NTP there: consistency does not depend on it, but lag measurements, expiries, queue delays, tokens and certificates do",
       }),

@@ -1,6 +1,6 @@
 // Formats an audit's findings as text: a table of reads by reader, and the worst examples.
 
-import { counted, formatLatency } from "@kvorum/base";
+import { counted, formatRoughMs } from "@kvorum/base";
 import type { AuditedReads, AuditFindings, FoundExample } from "@kvorum/measurements";
 import type { Column } from "@kvorum/report/table";
 import { AUDIT_EXAMPLES_SHOWN_MAX } from "../../limits.ts";
@@ -41,7 +41,7 @@ export function formatAudit(audit: ClusterAudit, findings: AuditFindings, paint:
 
 function formatReads(found: AuditedReads, paint: Paint): readonly string[] {
   const { group, reads, stale, staleness, readYourWrites, monotonicReads } = found;
-  const age = (percentile: number): string => (stale === 0 ? "" : formatLatency(staleness.percentileMs(percentile)));
+  const age = (percentile: number): string => (stale === 0 ? "" : formatRoughMs(staleness.percentileMs(percentile)));
   const violations = (count: number): string => (count === 0 ? "" : paint.bad(String(count)));
   const place = group.database === "" ? group.keyPrefix : `${group.database} ${group.keyPrefix}`;
   return [
@@ -91,7 +91,7 @@ function sentenceOf(example: FoundExample): string {
       return `${read}, and did not ${see} a write of ${writer}, ${committed}, that it had already seen`;
     case "stale": {
       const more = versionsMissed === 1 ? "" : `, and ${counted(versionsMissed - 1, "later one")}`;
-      return `${read}, ${formatLatency(stalenessMs)} after a write of ${writer} that it did not ${see}, ${committed}${more}`;
+      return `${read}, ${formatRoughMs(stalenessMs)} after a write of ${writer} that it did not ${see}, ${committed}${more}`;
     }
   }
 }

@@ -1,6 +1,6 @@
 // The cluster status as text.
 
-import { counted, formatBytes, formatSeconds, type Region } from "@kvorum/base";
+import { counted, formatBytes, formatRoughMs, type Region } from "@kvorum/base";
 import {
   type ClusterStatus,
   clusterAdvice,
@@ -110,7 +110,7 @@ function formatLease({ datacenters, leader }: ClusterStatus): string | null {
     return null;
   }
   return lease.held
-    ? `region lease: held (${formatSeconds(lease.expiresInMs)} left unless renewed)`
+    ? `region lease: held (${formatRoughMs(lease.expiresInMs)} left unless renewed)`
     : "region lease: not held, so the primary region rejects writes until a majority of regions is reachable";
 }
 

@@ -33,7 +33,7 @@ const FORCED: Failover = {
 test("failover --force: separates the region's outage from the failover's duration, and names the lost keys", () => {
   expect(formatFailover(FORCED, createPaint(false))).toBe(
     "europe-west3 is now the primary region (was us-east4); moved by force, epoch 1\n" +
-      "no leader in us-east4 had been heard for 21.0 s; 3.0 s from the command to the next acknowledged write\n" +
+      "no leader in us-east4 had been heard for 21 s; 3 s from the command to the next acknowledged write\n" +
       "lost: 1 commit (1 entry, 70 bytes, 1 key, written within 120 ms, the oldest 6439 ms before the end): read from 3 of 3 disks of the old voters\n" +
       'lost keys: ["order",1]\n' +
       "when us-east4 is back, kvorum branch list shows the lost writes that it retained\n",

@@ -1,6 +1,6 @@
 // Formats a failover's result: the primary regions, how long writes were unavailable, and what was lost.
 
-import { counted, formatSeconds } from "@kvorum/base";
+import { counted, formatRoughMs } from "@kvorum/base";
 import type { Failover } from "@kvorum/cluster";
 import { TOKEN_DATABASE } from "@kvorum/kv";
 import { LOST_KEYS_SHOWN_MAX } from "../../limits.ts";
@@ -32,10 +32,10 @@ function formatPause({ fromRegion, toRegion, forced, pauseMs, silenceMs }: Failo
   if (!forced) {
     return `no write was acknowledged for ${Math.round(pauseMs)} ms`;
   }
-  const took = `${formatSeconds(pauseMs)} from the command to the next acknowledged write`;
+  const took = `${formatRoughMs(pauseMs)} from the command to the next acknowledged write`;
   return silenceMs === null || fromRegion === toRegion
     ? took
-    : `no leader in ${fromRegion} had been heard for ${formatSeconds(silenceMs)}; ${took}`;
+    : `no leader in ${fromRegion} had been heard for ${formatRoughMs(silenceMs)}; ${took}`;
 }
 
 /** Next steps for when the old region is back. */

@@ -1,7 +1,7 @@
 // Renders a run's progress as terminal lines: a bar, a row per client region, and the active faults. Pure; no line is
 // wider than the terminal.
 
-import { formatCount, formatMs, formatSeconds } from "@kvorum/base";
+import { formatCount, formatMoment, formatMs } from "@kvorum/base";
 import type { LiveRegion, Progress } from "@kvorum/scenario";
 import type { Paint } from "../../output/paint.ts";
 import { BAR_COLUMNS, formatBar } from "../../output/progress-line.ts";
@@ -69,10 +69,10 @@ export function formatStep({ step, phase, loadMs, acknowledgedWrites, awaitedReq
     return STEP_TEXTS[step];
   }
   if (awaitedRequest !== undefined) {
-    return `${phase} · ${formatSeconds(loadMs)} · waiting for ${awaitedRequest}`;
+    return `${phase} · ${formatMoment(loadMs)} · waiting for ${awaitedRequest}`;
   }
   // The count is that of the workloads, so 0 would be wrong for a script that writes.
-  return `${phase} · ${formatSeconds(loadMs)}${acknowledgedWrites > 0 ? ` · ${formatCount(acknowledgedWrites, "write")}` : ""}`;
+  return `${phase} · ${formatMoment(loadMs)}${acknowledgedWrites > 0 ? ` · ${formatCount(acknowledgedWrites, "write")}` : ""}`;
 }
 
 export function formatBlock(progress: Progress, options: BlockOptions): readonly string[] {

@@ -4,7 +4,7 @@ import { statSync } from "node:fs";
 import { appendFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { join, relative, resolve } from "node:path";
-import { counted, escapeControls, formatSeconds, KvorumError } from "@kvorum/base";
+import { counted, escapeControls, formatRoughMs, KvorumError } from "@kvorum/base";
 import { loadTopology } from "@kvorum/cluster";
 import type { SeedRange } from "@kvorum/fault-search/corpus";
 import { checkTitle } from "@kvorum/report/check-title";
@@ -234,7 +234,7 @@ function describe(context: CliContext, { found, wallMs, runs, runsPlanned }: See
   const isOne = only !== undefined && others.length === 0;
   const table = isOne ? `${metricsTable(context, only.summary)}\n${only.lead.map((line) => `${line}\n`).join("")}` : "";
   const text = found.map((one) => verdictOn(context, one)).join("");
-  const seconds = `in ${formatSeconds(wallMs)}`;
+  const seconds = `in ${formatRoughMs(wallMs)}`;
   const took = complete
     ? `${counted(runs, "run")} ${seconds}`
     : context.paint.bad(`stopped early, after ${runs} of ${runsPlanned} runs ${seconds}`);

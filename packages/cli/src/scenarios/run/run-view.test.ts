@@ -101,7 +101,7 @@ test("run view: on a terminal a bar, a row per region with its sparklines, and t
   view.show(progress({ faults: [FAULT] }));
   const screen = screenOf(written);
   expect(screen).toHaveLength(5);
-  expect(screen[0]).toContain("50%  measure · 12.3 s · 99 writes");
+  expect(screen[0]).toContain("50%  measure · 12.30 s · 99 writes");
   expect(screen[1]).toMatch(/^region +write p50 +eventual +failed$/);
   expect(screen[2]).toMatch(/^us-east4 +7\.3 ms .*▂▄ █ .*0\.40 ms .*████ .* 3 .*▁▃▆█$/);
   expect(screen[4]).toBe(`⚡ ${FAULT}`);
@@ -169,7 +169,7 @@ test("run view: a request that the play waits for gets one line", () => {
     view.show(progress({ awaitedRequest }));
     pass(1_000);
   }
-  expect(written).toEqual(["measure · 12.3 s · 99 writes\n", "measure · 12.3 s · waiting for GET /report\n"]);
+  expect(written).toEqual(["measure · 12.30 s · 99 writes\n", "measure · 12.30 s · waiting for GET /report\n"]);
 });
 
 test("run view: without a terminal a line per step, phase and fault, one a second at most", () => {
@@ -190,8 +190,8 @@ test("run view: without a terminal a line per step, phase and fault, one a secon
   expect(written).toEqual([
     "starting 7 datacenters\n",
     "checking every link\n",
-    "measure · 12.3 s · 99 writes\n",
-    `measure · 12.3 s · 99 writes · begins: ${FAULT}\n`,
+    "measure · 12.30 s · 99 writes\n",
+    `measure · 12.30 s · 99 writes · begins: ${FAULT}\n`,
     `healing, and waiting for the replicas · ends: ${FAULT}\n`,
   ]);
 });
@@ -213,7 +213,7 @@ test("run view: without a terminal, a long run prints the time left after three 
   for (; nowMs <= 10_000; nowMs += 1_000) {
     view.show(progress({ fraction: nowMs / 600_000 }));
   }
-  expect(lines).toEqual(["measure · 12.3 s · 99 writes\n", "measure · 12.3 s · 99 writes · about 10 min left\n"]);
+  expect(lines).toEqual(["measure · 12.30 s · 99 writes\n", "measure · 12.30 s · 99 writes · about 10 min left\n"]);
 });
 
 test("run view: a load that has stopped advancing has no estimate, and a script no count of writes", () => {
@@ -223,6 +223,6 @@ test("run view: a load that has stopped advancing has no estimate, and a script 
     view.show(progress({ fraction, acknowledgedWrites: 0 }));
     return screenOf(written)[0];
   });
-  expect(lines[1]).toMatch(/12\.3 s · about .* left$/);
-  expect(lines[2]).toMatch(/12\.3 s$/);
+  expect(lines[1]).toMatch(/12\.30 s · about .* left$/);
+  expect(lines[2]).toMatch(/12\.30 s$/);
 });

@@ -2,7 +2,7 @@
 
 import { mkdir } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
-import { counted, formatSeconds, KvorumError, shellWord } from "@kvorum/base";
+import { counted, formatRoughMs, KvorumError, shellWord } from "@kvorum/base";
 import { loadTopology } from "@kvorum/cluster";
 import type { SeedRange } from "@kvorum/fault-search/corpus";
 import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/runtime/files";
@@ -184,7 +184,7 @@ function describe({ directory, paint }: CliContext, sweep: Sweep, out: string): 
     paint,
   );
   const method = seeds.length === 1 ? "1 seed" : `means of ${seeds.length} seeds, ± the 95% confidence interval`;
-  const took = `${counted(points.length, "point")} in ${formatSeconds(wallMs)}`;
+  const took = `${counted(points.length, "point")} in ${formatRoughMs(wallMs)}`;
   const findings = findingsOf(sweep).join("\n");
   const lines = [
     // A search for lag has one answer. Its table is on the page.

@@ -1,5 +1,5 @@
 // Output of `kvorum sim` for one seed or many; detailed only for failures.
-import { formatSeconds } from "@kvorum/base";
+import { formatMs } from "@kvorum/base";
 import { countFaults, type RunOutcome } from "@kvorum/fault-search";
 import type { Corpus, SeedSummary } from "@kvorum/fault-search/corpus";
 import type { ExitCode } from "../../frame/cli-context.ts";
@@ -94,5 +94,5 @@ function faultTable(probes: Corpus["probes"], paint: Paint): string {
 
 function speedText(virtualMs: number, wallMs: number): string {
   const ratio = Math.round(virtualMs / Math.max(wallMs, 1));
-  return `${formatSeconds(virtualMs)} of virtual time in ${(wallMs / 1000).toFixed(2)} s: ${ratio}x`;
+  return `${formatMs(virtualMs)} of virtual time in ${(wallMs / 1000).toFixed(2)} s: ${ratio}x`;
 }

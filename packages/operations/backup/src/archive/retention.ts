@@ -1,7 +1,7 @@
 // A history's retention period, as recorded in the archive. Every archiver follows the record, and `--retention` only changes it.
 //
 // A deletion cannot be undone, so a shorter period takes effect only after a grace period. Until then the previous one applies.
-import { formatDurationInWords } from "@kvorum/base";
+import { formatExactMs } from "@kvorum/base";
 import { ARCHIVE_BASES_KEPT, ARCHIVE_GRACE_MS_MAX, ARCHIVE_RETENTION_MS_DEFAULT } from "../limits.ts";
 import { objectName } from "./archive-format.ts";
 import { countObjects, type History, type Retention } from "./catalog.ts";
@@ -50,10 +50,10 @@ export function describeGrace({ periodMs, previousMs, graceEndsAtMs }: Retention
     return "";
   }
   const [cause, option] = Number.isFinite(previousMs)
-    ? [`the retention was shortened from ${formatDurationInWords(previousMs)}`, "the previous"]
+    ? [`the retention was shortened from ${formatExactMs(previousMs)}`, "the previous"]
     : ["an earlier release wrote this archive, and did not record its retention", "a longer"];
   return (
-    `${cause}: from ${new Date(graceEndsAtMs).toISOString()}, points older than ${formatDurationInWords(periodMs)} will be deleted. ` +
+    `${cause}: from ${new Date(graceEndsAtMs).toISOString()}, points older than ${formatExactMs(periodMs)} will be deleted. ` +
     `To keep them, restart the archiver with ${option} --retention before then`
   );
 }

@@ -172,7 +172,7 @@ test("a ramp from a file: missing points are refused, interpolated or zero", asy
   const files = { "t.csv": csvOf(["", 10, null, "NaN", 40, 50]) };
   const loadWith = (more: string) => load(files, [`ramp: { file: t.csv, per: 1s, ${more} }`]);
   await expect(loadWith("")).rejects.toThrow(
-    "t.csv lacks 3 points at steps of 300 s, the first at 2026-05-04T23:55:00Z",
+    "t.csv lacks 3 points at steps of 5 minutes, the first at 2026-05-04T23:55:00Z",
   );
   expect(ratesOf(await loadWith("missing: interpolate"))).toEqual([10, 10, 20, 30, 40, 50]);
   expect(ratesOf(await loadWith("missing: zero"))).toEqual([0, 10, 0, 0, 40, 50]);

@@ -1,6 +1,6 @@
 // The queue messages that a script's code enqueued, and that were still waiting when its run ended. A gate that passes does not cover
 // them, so the report names the lines that enqueued them. They are known from the script's own calls, which works in every kind of store.
-import { counted, formatDurationInWords, sumOf } from "@kvorum/base";
+import { counted, formatExactMs, sumOf } from "@kvorum/base";
 import type { WaitingMessages } from "@kvorum/report";
 import type { AttemptResult } from "./job-runner.ts";
 
@@ -155,5 +155,5 @@ export function waitingMessagesWarning({ place, reason, count, dueInMs }: Waitin
 
 function formatRoundedUp(durationMs: number): string {
   const stepMs = durationMs > MINUTE_MS ? MINUTE_MS : SECOND_MS;
-  return formatDurationInWords(Math.ceil(durationMs / stepMs) * stepMs);
+  return formatExactMs(Math.ceil(durationMs / stepMs) * stepMs);
 }
