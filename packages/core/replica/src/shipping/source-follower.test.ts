@@ -40,7 +40,13 @@ function runScript(script: string) {
     onRequestSent: () => undefined,
     now: now(),
   });
-  const tick = () => follower.tick({ now: now(), leader: parseDatacenterId(leader), asOfMs: now() });
+  let cutOffAtMs = Number.POSITIVE_INFINITY;
+  const tick = () =>
+    follower.tick({
+      now: now(),
+      leader: leader === "none" ? null : parseDatacenterId(leader),
+      asOfMs: createInstantMs(Math.min(nowMs, cutOffAtMs)),
+    });
   tick();
   for (const step of script.split("; ")) {
     const [verb, word = "", number] = step.split(" ");
@@ -54,6 +60,9 @@ function runScript(script: string) {
       nowMs += Number(word);
     } else if (verb === "leader") {
       leader = word;
+    } else if (verb === "cut-off") {
+      // The log is no longer proven complete.
+      cutOffAtMs = nowMs;
     } else if (verb === "refuse") {
       follower.refused(
         { kind: "ship_refused", subscription, reason: number === "busy" ? "overloaded" : "not_a_source" },
@@ -84,6 +93,12 @@ function runScript(script: string) {
 
 /** `a` has delivered the entries 11 to 13 over three seconds. */
 const BACKLOG = "deliver a 20; run 1500; deliver a 20; run 1500; deliver a 20";
+/** There is no leader, `a` and `b` have just failed, and `c` is the source. */
+const LEADERLESS = "leader none; refuse a; run 100; refuse b; run 100; announce c 10";
+/** The backoff of `a` has ended, and it is on trial. */
+const TRYING_A = `${LEADERLESS}; run 900; announce c 10; run 900; announce c 10; run 900; announce c 10; run 100`;
+/** The learner has been cut off for two seconds, so `a` is on trial before its backoff has ended. */
+const TRYING_A_EARLY = `cut-off; ${LEADERLESS}; run 900; announce c 10; run 900; announce c 10; run 100`;
 
 test.for([
   ["retries a pull that is not answered", "run 3000", "a", "retry a"],
@@ -112,6 +127,19 @@ test.for([
   ],
   ["retries the pull a second after a pause", "deliver a 20; pause 25000; deliver a 20; run 1100", "a", "retry a"],
   ["tries a new leader beside its source", "announce a 10; leader b; run 100", "a", "pull b"],
+  ["tries a better voter after its backoff", TRYING_A, "c", "pull a"],
+  ["tries a new leader at once, although it failed before", `${LEADERLESS}; leader b; run 100`, "c", "pull b"],
+  ["ends the trial of another voter for a new leader", `${TRYING_A}; leader b; run 100`, "c", "stop a, pull b"],
+  ["ends that trial also when its own source is elected", `${TRYING_A}; leader c; run 100`, "c", "stop a"],
+  ["continues the trial of a voter that is elected", `${TRYING_A}; leader a; run 100`, "c", "retry a"],
+  ["rejects a failed voter that knows of no more entries", `${TRYING_A_EARLY}; announce a 10`, "c", "stop a"],
+  ["accepts that voter once it is elected", `${TRYING_A_EARLY}; leader a; run 100; announce a 10`, "a", "stop c"],
+  [
+    "continues the trial of its relay after an election",
+    "refuse relay; run 100; deliver a 20; run 100; leader b; run 100",
+    "a",
+    "retry relay",
+  ],
   ["switches when the trial answers", "announce a 10; leader b; run 100; announce b 10", "b", "stop a"],
   ["does not switch to a source that is behind it", "announce a 10; leader b; run 100; announce b 9", "a", "stop b"],
   ["keeps its source when the trial is refused", "announce a 10; leader b; run 100; refuse b; run 500", "a", ""],

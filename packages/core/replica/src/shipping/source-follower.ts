@@ -112,6 +112,8 @@ export class SourceFollower {
   #isIdle = false;
   #hasLostSource = false;
   /** As of the last tick. */
+  #leader: DatacenterId | null = null;
+  /** As of the last tick. */
   #sources: SourceList = { byPreference: [], voters: [], relays: [], siblings: [], laterSiblings: [] };
 
   constructor(options: SourceFollowerOptions) {
@@ -284,6 +286,10 @@ export class SourceFollower {
     const { byPreference, relays } = this.#sources;
     const awaitsRelay = this.#wait.kind === "relay_snapshot" && now < this.#wait.untilMs && relays.length > 0;
     const sources = awaitsRelay ? relays : byPreference;
+    if (view.leader !== null && view.leader !== this.#leader) {
+      this.#preferNewLeader(view.leader);
+    }
+    this.#leader = view.leader;
     this.#expireTrial(now);
     this.#expireActive(view);
     // A source ignores a pull for a subscription that it knows, and otherwise starts it.
@@ -333,6 +339,26 @@ export class SourceFollower {
       this.#state = { kind: "trying", active: this.#subscribe(source, now), trial };
     }
     this.#options.observer.event("ship_source", { source });
+  }
+
+  /**
+   * Before the election every voter counted as cut off, so the leader's failure is forgotten, also by its trial. A trial of a worse
+   * source ends: it would lead to two changes of source, and each sends a window of entries twice.
+   */
+  #preferNewLeader(leader: DatacenterId): void {
+    this.#options.ranking.elected(leader);
+    const state = this.#state;
+    if (state.trial === null) {
+      return;
+    }
+    const { subscription } = state.trial;
+    const { byPreference } = this.#sources;
+    if (subscription.source === leader) {
+      this.#state = { ...state, trial: { subscription, isEarly: false } };
+    } else if (byPreference.slice(0, byPreference.indexOf(subscription.source)).includes(leader)) {
+      this.#unsubscribe(subscription);
+      this.#endTrial();
+    }
   }
 
   #endTrial(): void {
@@ -411,10 +437,12 @@ export class SourceFollower {
 
   #expireTrial(now: InstantMs): void {
     const trial = this.#state.trial?.subscription;
-    if (
-      trial &&
-      this.#timeouts.expireTrial(trial, now, this.#hasBacklog && !this.#sources.siblings.includes(trial.source))
-    ) {
+    if (trial === undefined) {
+      return;
+    }
+    const isQueued = this.#hasBacklog && !this.#sources.siblings.includes(trial.source);
+    if (this.#timeouts.hasTrialExpired(trial, { now, isQueued })) {
+      this.#timeouts.observeTrialExpiry(trial);
       this.#failed(trial, now);
       this.#endTrial();
     }
@@ -427,8 +455,9 @@ export class SourceFollower {
     }
     const { source, heardAtMs } = active;
     const isVoter = this.#sources.voters.includes(source);
-    const cause = this.#timeouts.expireActive(active, { now, asOfMs, isVoter, hasBacklog: this.#hasBacklog });
+    const cause = this.#timeouts.findExpiry(active, { now, asOfMs, isVoter, hasBacklog: this.#hasBacklog });
     if (cause !== null) {
+      this.#timeouts.observeExpiry({ hasBacklog: this.#hasBacklog });
       this.#hasLostSource = true;
       this.#options.observer.event("ship_source_lost", {
         source,

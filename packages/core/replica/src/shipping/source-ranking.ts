@@ -19,6 +19,11 @@ export class SourceRanking {
     this.#failedAtMs.set(source, now);
   }
 
+  /** Forgets a failure from before the source became the leader. */
+  elected(source: DatacenterId): void {
+    this.#failedAtMs.delete(source);
+  }
+
   answered(source: DatacenterId): void {
     this.#snapshotSource = source === this.#snapshotSource ? null : this.#snapshotSource;
     this.#failedAtMs.delete(source);

@@ -20,6 +20,12 @@ interface ActiveView {
   readonly isVoter: boolean;
 }
 
+interface TrialView {
+  readonly now: InstantMs;
+  /** Whether the response may wait behind a backlog on the WAN. */
+  readonly isQueued: boolean;
+}
+
 export class SourceTimeouts {
   readonly #progress = new ProgressTimeout();
   /** The last trial that timed out. If its entries arrive after all, its link is thin, and later trials get more time. */
@@ -29,6 +35,15 @@ export class SourceTimeouts {
   /** Records the time that the learner waited for entries. */
   observeGap(gapMs: number): void {
     this.#progress.observe(gapMs);
+  }
+
+  /** Records that the active subscription timed out: the link may be thinner than the timeout allowed for. */
+  observeExpiry({ hasBacklog }: Pick<ActiveView, "hasBacklog">): void {
+    this.#progress.observe(this.#waitMs(hasBacklog));
+  }
+
+  observeTrialExpiry(trial: Subscription): void {
+    this.#lateTrial = trial;
   }
 
   /** Records a message of a subscription that has ended. */
@@ -44,26 +59,26 @@ export class SourceTimeouts {
    * A responsive source may itself be cut off: a relay from its source, a voter from the current leader. One that delivers entries,
    * however late, is not.
    */
-  expireActive(active: Subscription, { now, asOfMs, hasBacklog, isVoter }: ActiveView): "silent" | "cut_off" | null {
-    const waitMs = hasBacklog ? this.#progress.durationMs : 0;
-    const freshAtMs = asOfMs > active.deliveredAtMs ? asOfMs : active.deliveredAtMs;
-    // A relay that is behind goes silent if it stops receiving. A relay of an earlier release keeps sending heartbeats, so the wait has a limit.
+  findExpiry(active: Subscription, { now, asOfMs, hasBacklog, isVoter }: ActiveView): "silent" | "cut_off" | null {
+    const waitMs = this.#waitMs(hasBacklog);
+    const freshAtMs = Number.isNaN(asOfMs) ? active.deliveredAtMs : Math.max(asOfMs, active.deliveredAtMs);
+    // A relay that is behind goes silent if it stops receiving, so its age matters only as a last limit.
     const relayAgeMsMax = active.isSourceBehind ? PROGRESS_TIMEOUT_MS_MAX : SHIP_RELAY_AGE_MS_MAX;
     const isCutOff = now - freshAtMs > Math.max(waitMs, isVoter ? SHIP_VOTER_AGE_MS_MAX : relayAgeMsMax);
     if (!isCutOff && !active.isSilent(now, Math.max(waitMs, SHIP_SILENCE_MS_MAX))) {
       return null;
     }
-    // The link may be thinner than the timeout allowed for.
-    this.#progress.observe(waitMs);
     return isCutOff ? "cut_off" : "silent";
   }
 
-  /** Whether the trial must end. @param isQueued its response may wait behind a backlog on the WAN */
-  expireTrial(trial: Subscription, now: InstantMs, isQueued: boolean): boolean {
-    const hasExpired = isQueued
+  hasTrialExpired(trial: Subscription, { now, isQueued }: TrialView): boolean {
+    return isQueued
       ? now - trial.heardAtMs > Math.max(this.#progress.durationMs, this.#trialMsMin)
       : trial.isSilent(now, SHIP_SILENCE_MS_MAX);
-    this.#lateTrial = hasExpired ? trial : this.#lateTrial;
-    return hasExpired;
+  }
+
+  /** The time allowed for announced entries. */
+  #waitMs(hasBacklog: boolean): number {
+    return hasBacklog ? this.#progress.durationMs : 0;
   }
 }
