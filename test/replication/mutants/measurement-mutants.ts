@@ -10,7 +10,7 @@ export const MEASUREMENT_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/core/replica/src/shipping/source-timeouts.ts",
-        find: "const freshAtMs = asOfMs > active.deliveredAtMs ? asOfMs : active.deliveredAtMs;",
+        find: "const freshAtMs = Number.isNaN(asOfMs) ? active.deliveredAtMs : Math.max(asOfMs, active.deliveredAtMs);",
         replace:
           "const freshAtMs = hasBacklog && active.heardAtMs > active.startedAtMs ? now - 1e9 : Math.max(asOfMs, active.deliveredAtMs);",
       },
