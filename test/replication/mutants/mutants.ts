@@ -307,7 +307,7 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/core/kv/src/apply/queue.ts",
-        find: "wait(context, database, id, { ...status, silentDeliveries, isIsolated, dueAtMs: context.nowMs });",
+        find: "wait(context, database, id, { ...status, expiredLeases, isIsolated: false, dueAtMs });",
         replace: "removeMessage(context.writer, database.number, id);",
       },
     ],

@@ -69,7 +69,7 @@ function formatQueue(
   length: number,
 ): string {
   const summary = `${counted(length, "message")}: ${counts.ready} ready, ${counts.delayed} delayed, ${counts.inFlight} in flight`;
-  const columns = ["state", "due", "deliveries", "attempts left", "message"].map(
+  const columns = ["state", "due", "deliveries", "expired leases", "attempts left", "message"].map(
     (title) => ({ title, align: "left" }) as const,
   );
   const table = messages.length === 0 ? "" : formatTable(columns, messages.map(rowOf), paint);
@@ -78,10 +78,23 @@ function formatQueue(
   return `${summary}\n${table}${paint.faint(omitted + source)}\n`;
 }
 
-function rowOf({ state, dueAtMs, deliveries, attemptsLeft, payload }: PendingMessage): readonly string[] {
+function rowOf({
+  state,
+  dueAtMs,
+  deliveries,
+  expiredLeases,
+  attemptsLeft,
+  payload,
+}: PendingMessage): readonly string[] {
   // Over gRPC a message can be enqueued for a time beyond the range of Date, where toJSON gives null.
   const status = state === "inFlight" ? ["in flight", ""] : [state, new Date(dueAtMs).toJSON() ?? "never"];
-  return [...status, `${deliveries}`, `${attemptsLeft}`, excerpt(JSON.stringify(payloadToJson(payload)))];
+  return [
+    ...status,
+    `${deliveries}`,
+    `${expiredLeases}`,
+    `${attemptsLeft}`,
+    excerpt(JSON.stringify(payloadToJson(payload))),
+  ];
 }
 
 function payloadToJson(payload: Uint8Array): Json {

@@ -6,6 +6,7 @@ import type {
   AuditMetadata,
   ClientSource,
   Consistency,
+  ExpiredLease,
   FailedAttempt,
   ReadRange,
 } from "@kvorum/kv";
@@ -95,6 +96,8 @@ export interface ReplicaObserver {
   acknowledged(datacentersDurable: number): void;
   /** Leader: an attempt at a queue message has failed. */
   attemptFailed?(attempt: FailedAttempt): void;
+  /** Leader: the lease of a queue message has expired. */
+  leaseExpired?(lease: ExpiredLease): void;
   /**
    * An entry reached a step here. The time is on the clock shared by all processes of a machine. Called for every
    * entry.

@@ -9,6 +9,9 @@ const BRIEF_MS = [0, 0, 20, 200];
 const DOWNLOAD_MS = [700, 1_200, 2_700];
 /** Before and after a listener's first keep-alive. */
 const CRASH_AFTER_MS = [0, 50, 2_500];
+/** The pause after the third expired lease is at most 15 s. Longer pauses are tested on virtual time. */
+const CRASHES = 3;
+const NEW_JOB: Job = { id: -2, phases: [], throws: 0 };
 
 export interface WorkerPlan {
   readonly id: number;
@@ -25,8 +28,10 @@ export interface Job {
   readonly phases: readonly { readonly kind: "await" | "compute"; readonly durationMs: number }[];
   /** Its first runs throw. */
   readonly throws: number;
-  /** After its phases it ends its process, which is then restarted. */
-  readonly crashes?: true;
+  /** Its first runs end its process after their phases. The process is then restarted. */
+  readonly crashes?: number;
+  /** The run that survives enqueues this job, and lasts until that has a result. */
+  readonly awaits?: Job;
 }
 
 export interface Shutdown {
@@ -80,17 +85,25 @@ export function drawPlan(seed: number): Plan {
       throws: 0,
     };
   });
-  const crashCount = shutdowns.length > 0 ? 0 : pick(random, [0, 0, 1, 1, 2]);
-  for (let id = jobCount; id < jobCount + crashCount; id++) {
-    const phases = [{ kind: "await", durationMs: pick(random, CRASH_AFTER_MS) }] as const;
-    jobs.splice(random.integer(0, jobs.length), 0, { id, phases, throws: 0, crashes: true });
-  }
+  const isCrashing = shutdowns.length === 0 && pick(random, [false, false, true, true, true]);
+  const crash = isCrashing && { afterMs: pick(random, CRASH_AFTER_MS), position: random.integer(0, jobs.length) };
   const duringJob = shutdowns.find(
     ({ worker, atStartOfJob }) => workers[worker]?.listens && longJobs.includes(atStartOfJob),
   );
   // Whichever listener gets a job is then full.
   const isSerial = random.float() < 0.3;
   const limited = workers.map((worker) => (isSerial ? { ...worker, concurrency: 1 } : worker));
+  if (crash) {
+    const slots = limited.reduce((sum, { listens, concurrency = Infinity }) => sum + (listens ? concurrency : 0), 0);
+    const phases = [{ kind: "await", durationMs: crash.afterMs }] as const;
+    jobs.splice(crash.position, 0, {
+      id: jobCount,
+      phases,
+      throws: 0,
+      crashes: CRASHES,
+      ...(slots > 1 && { awaits: NEW_JOB }),
+    });
+  }
   return { store, workers: limited, jobs, shutdowns, duringJob };
 }
 

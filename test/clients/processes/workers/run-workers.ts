@@ -5,12 +5,13 @@ import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { mustExist } from "@kvorum/base";
-import type { Job, Plan, Shutdown, WorkerPlan } from "./draw-workers.ts";
+import type { Plan, Shutdown, WorkerPlan } from "./draw-workers.ts";
 
 const PROGRAM = join(import.meta.dirname, "worker-program.mjs");
-/** A drawn exception, and the holder's warning about a job that ended its process. */
-const EXPECTED_OUTPUT = /^Exception in queue handler.* drawn$|\[queue_attempt_failed\]|--trace-warnings/;
+/** A drawn exception, and the holder's warning about an expired lease. */
+const EXPECTED_OUTPUT = /^Exception in queue handler.* drawn$|\[queue_lease_expired\]|--trace-warnings/;
 const RETRY_MS = 50;
+const UNDELIVERED_KEY = ["undelivered"];
 /** Messages are delivered in the order in which they are due, so this job follows any that a lost acknowledgement has left behind. */
 const LAST_JOB = { id: -1, phases: [], throws: 0 };
 const LAST_JOB_DELAY_MS = { usual: 2 * RETRY_MS, afterShutdown: 5_500 };
@@ -18,8 +19,19 @@ const LAST_JOB_DELAY_MS = { usual: 2 * RETRY_MS, afterShutdown: 5_500 };
 export interface LogEntry {
   readonly worker: number;
   /** `kill` is written just before the worker is killed. */
-  readonly event: "open" | "enqueued" | "start" | "throw" | "succeed" | "closed" | "kill" | "crash" | "givenUp";
+  readonly event:
+    | "open"
+    | "enqueued"
+    | "start"
+    | "throw"
+    | "succeed"
+    | "closed"
+    | "kill"
+    | "crash"
+    | "awaited"
+    | "givenUp";
   readonly job?: number;
+  readonly atMs: number;
 }
 
 export interface RunOptions {
@@ -57,7 +69,7 @@ export class WorkerRun implements AsyncDisposable {
     return lines.map((line): LogEntry => JSON.parse(line));
   }
 
-  /** Resolves once every job has succeeded or, if it ends its process, was given up, and every worker that was not killed has exited with 0. */
+  /** Resolves once every job has succeeded, and every worker that was not killed has exited with 0. */
   async run(): Promise<void> {
     const { workers, jobs, shutdowns, duringJob } = this.#plan;
     const last = workers.length - 1;
@@ -70,7 +82,7 @@ export class WorkerRun implements AsyncDisposable {
     // Without a shutdown a job has no attempt to spare, so a failure that it did not cause loses it.
     const messages = jobs.map((job) => {
       const backoffSchedule = Array.from({ length: shutdowns.length > 0 ? 5 : job.throws }, () => RETRY_MS);
-      return { job, options: { backoffSchedule, keysIfUndelivered: [undeliveredKeyOf(job)] } };
+      return { job, options: { backoffSchedule, keysIfUndelivered: [UNDELIVERED_KEY] } };
     });
     this.#send(last, { command: "enqueue", messages });
     await this.#until("enqueued", { worker: last });
@@ -83,7 +95,7 @@ export class WorkerRun implements AsyncDisposable {
     }
     await Promise.all([
       ...shutdowns.map((shutdown) => this.#shutDown(shutdown)),
-      ...jobs.map(({ id, crashes }) => this.#until(crashes ? "givenUp" : "succeed", { job: id })),
+      ...jobs.map(({ id }) => this.#until("succeed", { job: id })),
     ]);
     const delay =
       shutdowns.length > 0 || jobs.some(({ crashes }) => crashes)
@@ -107,10 +119,8 @@ export class WorkerRun implements AsyncDisposable {
     const { runtime, target, module } = this.#options;
     const [program, ...flags] = runtime;
     const { jobs } = this.#plan;
-    const watched = jobs.some(({ crashes }) => crashes)
-      ? [...new Map(jobs.map(undeliveredKeyOf).map((key) => [key[1], key])).values()]
-      : [];
-    const settings = JSON.stringify({ ...worker, target, module, watched, logPath: this.#logPath });
+    const undeliveredKey = jobs.some(({ crashes }) => crashes) ? UNDELIVERED_KEY : undefined;
+    const settings = JSON.stringify({ ...worker, target, module, undeliveredKey, logPath: this.#logPath });
     const child = spawn(program, [...flags, PROGRAM, settings], { env: { ...process.env, DENO_NO_UPDATE_CHECK: "1" } });
     const fail = (text: string): void => {
       this.#failure += `worker ${worker.id}: ${text}\n`;
@@ -140,7 +150,7 @@ export class WorkerRun implements AsyncDisposable {
       return;
     }
     this.#killed.add(worker);
-    appendFileSync(this.#logPath, `${JSON.stringify({ worker, event: "kill" })}\n`);
+    appendFileSync(this.#logPath, `${JSON.stringify({ worker, event: "kill", atMs: Date.now() })}\n`);
     if (this.#plan.workers[worker]?.kind === "thread") {
       this.#send(worker, { command: "terminate" });
     } else {
@@ -178,9 +188,4 @@ export class WorkerRun implements AsyncDisposable {
   #childOf(worker: number): ChildProcessWithoutNullStreams {
     return mustExist(this.#children[worker], "a worker");
   }
-}
-
-/** All other jobs share a key, since a watch has at most ten. */
-function undeliveredKeyOf({ id, crashes }: Job): readonly [string, number | string] {
-  return ["undelivered", crashes ? id : "healthy"];
 }

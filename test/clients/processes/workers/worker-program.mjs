@@ -16,12 +16,16 @@ const TIMEOUT_MS = 60_000;
 const POOL_THREADS = 2;
 
 const settings = JSON.parse(isMainThread ? process.argv[2] : getEnvironmentData("settings"));
-const { id, kind, concurrency, listens, target, logPath, module, watched } = settings;
+const { id, kind, concurrency, listens, target, logPath, module, undeliveredKey } = settings;
 setEnvironmentData("settings", JSON.stringify(settings));
 
 function note(event, job) {
-  appendFileSync(logPath, `${JSON.stringify({ worker: id, event, job })}\n`);
+  appendFileSync(logPath, `${JSON.stringify({ worker: id, event, job, atMs: Date.now() })}\n`);
   writeSync(1, "\n");
+}
+
+function countOf(event, job) {
+  return readFileSync(logPath, "utf8").split(`"event":"${event}","job":${job.id},`).length - 1;
 }
 
 let opened;
@@ -60,9 +64,19 @@ async function startPool() {
   return pool;
 }
 
+async function awaitNewJob(kv, job) {
+  await kv.enqueue(job);
+  note("awaited", job.id);
+  for await (const [{ value }] of kv.watch([["result", job.id]])) {
+    if (value !== null) {
+      return;
+    }
+  }
+}
+
 async function noteGivenUp(kv) {
-  for await (const entries of kv.watch(watched)) {
-    for (const { value } of entries.filter((entry) => entry.value !== null)) {
+  for await (const [{ value }] of kv.watch([undeliveredKey])) {
+    if (value !== null) {
       note("givenUp", value.id);
     }
   }
@@ -75,11 +89,14 @@ async function startListener() {
   const handle = async (job) => {
     note("start", job.id);
     await (pool?.run(job) ?? work(job));
-    if (job.crashes) {
+    if (countOf("crash", job) < (job.crashes ?? 0)) {
       note("crash", job.id);
       process.kill(process.pid, "SIGKILL");
     }
-    if (readFileSync(logPath, "utf8").split(`"event":"throw","job":${job.id}}`).length <= job.throws) {
+    if (job.awaits !== undefined) {
+      await awaitNewJob(kv, job.awaits);
+    }
+    if (countOf("throw", job) < job.throws) {
       note("throw", job.id);
       // Not an Error, so that its report is one line.
       return await Promise.reject("drawn");
@@ -87,7 +104,7 @@ async function startListener() {
     note("succeed", job.id);
   };
   note("open");
-  if (watched.length > 0) {
+  if (undeliveredKey !== undefined) {
     void noteGivenUp(kv);
   }
   return async ({ command, messages }) => {

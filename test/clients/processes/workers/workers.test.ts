@@ -18,6 +18,8 @@ const MODULE = pathToFileURL(join(BUILT, "index.js")).href;
 /** It installs Deno's binary at its first run. */
 const DENO_LAUNCHER = join(ROOT, "node_modules", "deno", "bin.cjs");
 const DEFAULT_CONCURRENCY = 100;
+/** A listener that was busy may have left the message to its lease of 5 s, twice, with a pause of up to 3 s. */
+const IDLE_WAIT_MS_MAX = 20_000;
 const deno = execFileSync(process.execPath, [DENO_LAUNCHER, "eval", "--no-config", "console.log(Deno.execPath())"], {
   encoding: "utf8",
 }).trim();
@@ -25,14 +27,22 @@ const root = createSharedDirectory();
 
 /**
  * A job starts again only after it has thrown, or its worker was killed. No worker runs more jobs than its concurrency, or closes during one.
- * Only a job that ends its process is given up.
+ * No job is given up, and a new message never waits for an interrupted job.
  */
-function checkLog({ workers, jobs: planned }: Plan, log: readonly LogEntry[]): void {
+function checkLog({ workers }: Plan, log: readonly LogEntry[]): void {
   const running = workers.map(() => new Set<number | undefined>());
   const killed = new Set<number>();
   /** The worker of each job's latest run, unless that run threw. */
   const owners = new Map<number | undefined, number>();
-  for (const { worker, event, job } of log) {
+  /** The job that an interrupted one has enqueued. The workers have a free slot for it. */
+  let awaited: number | undefined;
+  let previousAtMs = 0;
+  for (const { worker, event, job, atMs } of log) {
+    const isWaiting = awaited !== undefined && !owners.has(awaited) && running.flatMap((ids) => [...ids]).length === 1;
+    if (isWaiting && atMs - previousAtMs > IDLE_WAIT_MS_MAX) {
+      throw new Error(`a new message waited ${atMs - previousAtMs} ms while only an interrupted job was running`);
+    }
+    previousAtMs = atMs;
     const jobs = running[worker] ?? new Set();
     if (event === "start") {
       const owner = owners.get(job);
@@ -48,6 +58,8 @@ function checkLog({ workers, jobs: planned }: Plan, log: readonly LogEntry[]): v
       if (event === "throw" && owners.get(job) === worker) {
         owners.delete(job);
       }
+    } else if (event === "awaited") {
+      awaited = job;
     } else if (event === "kill") {
       killed.add(worker);
     } else if (event === "crash") {
@@ -56,8 +68,8 @@ function checkLog({ workers, jobs: planned }: Plan, log: readonly LogEntry[]): v
       for (const [owned] of [...owners].filter(([, owner]) => owner === worker)) {
         owners.delete(owned);
       }
-    } else if (event === "givenUp" && !planned.some(({ id, crashes }) => id === job && crashes)) {
-      throw new Error(`the healthy job ${job} was given up`);
+    } else if (event === "givenUp") {
+      throw new Error(`job ${job} was given up`);
     } else if (event === "closed" && jobs.size > 0) {
       throw new Error(`worker ${worker} closed during the jobs ${[...jobs]}`);
     }
@@ -85,10 +97,11 @@ function forDeno(plan: Plan): Plan | undefined {
     : undefined;
 }
 
-test("queue workers: the usual seeds kill and close a worker during a job, end a process, and fill a node's listener", () => {
+test("queue workers: the usual seeds kill and close a worker during a job, crash the only listener, and fill a node's listener", () => {
   const plans = USUAL_SEEDS.map(drawPlan);
   expect(plans.map(({ duringJob }) => duringJob?.how)).toEqual(expect.arrayContaining(["graceful", "kill"]));
-  expect(plans.some(({ jobs }) => jobs.some(({ crashes }) => crashes))).toBe(true);
+  const hasOneListener = ({ workers }: Plan) => workers.filter(({ listens }) => listens).length === 1;
+  expect(plans.filter(hasOneListener).some(({ jobs }) => jobs.some(({ awaits }) => awaits))).toBe(true);
   const awaitsThenComputes = ({ phases: [first, second] }: Job) =>
     first?.kind === "await" && first.durationMs > 500 && second?.kind === "compute";
   const isFull = ({ store, workers, jobs }: Plan) =>

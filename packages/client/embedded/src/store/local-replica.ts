@@ -1,7 +1,7 @@
 // A single-datacenter cluster in this process: the production replica without peers. It is its own quorum, so a commit
 // is acknowledged once its log is on disk.
 import { createPrng, parseDatacenterId } from "@kvorum/base";
-import type { FailedAttempt } from "@kvorum/kv";
+import { type ExpiredLease, QUEUE_EXPIRED_LEASES_MAX } from "@kvorum/kv";
 import { type Clock, type PeerTransport, Replica, type ReplicaSettings, SILENT_OBSERVER } from "@kvorum/replica";
 import type { DataIdentity, Stores } from "@kvorum/storage";
 import { LOCAL_RAFT_TIMING, LOCAL_REGION } from "../limits.ts";
@@ -39,19 +39,19 @@ export function openLocalReplica({ stores, clock, settings, onFatal }: LocalRepl
       branches: stores.branches,
       transport: NO_PEERS,
     },
-    observer: { ...SILENT_OBSERVER, attemptFailed: warnOfExpiredAttempt },
+    observer: { ...SILENT_OBSERVER, leaseExpired: warnOfExpiredLease },
     onFatal,
   });
 }
 
 /** A listener reports its handler's exceptions itself, but not its own end. */
-function warnOfExpiredAttempt({ cause, attempt, isLast }: FailedAttempt): void {
-  if (cause === "lease") {
-    const result = isLast ? "it was the last, so the message is given up" : "it will be retried";
-    process.emitWarning(`attempt ${attempt} at a queue message failed, because its listener ended; ${result}`, {
-      code: "queue_attempt_failed",
-    });
-  }
+function warnOfExpiredLease({ versionstamp, count, dueAtMs }: ExpiredLease): void {
+  const result = dueAtMs === null ? "it is given up" : `it is due again at ${new Date(dueAtMs).toJSON()}`;
+  process.emitWarning(
+    `the lease of queue message ${versionstamp} expired (${count} of ${QUEUE_EXPIRED_LEASES_MAX}), ` +
+      `because its listener ended or did not respond; ${result}`,
+    { code: "queue_lease_expired" },
+  );
 }
 
 const NO_PEERS: PeerTransport = {

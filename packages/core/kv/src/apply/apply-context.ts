@@ -1,7 +1,7 @@
 // The context in which a command is applied and records its changes.
 import type { WallMs } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
-import type { FailedAttempt, WrittenVersion } from "../operations/entry.ts";
+import type { ExpiredLease, FailedAttempt, WrittenVersion } from "../operations/entry.ts";
 import type { DatabaseStage } from "../state/database-stage.ts";
 import type { ChecksummedWriter } from "./write-checksum.ts";
 
@@ -11,6 +11,7 @@ export interface EntryChanges {
   readonly droppedDatabases: string[];
   readonly queuesChanged: Set<string>;
   readonly failedAttempts: FailedAttempt[];
+  readonly expiredLeases: ExpiredLease[];
 }
 
 export interface ApplyContext {

@@ -63,10 +63,16 @@ const queuePlan = fc.record({
   deliveries: fc.array(fc.record({ back: fc.nat({ max: 4 }), ok: fc.boolean() }), { maxLength: 3 }),
   messagesMax: fc.integer({ min: 1, max: 3 }),
 });
+const PAUSING_SWEEP = { kind: "sweep", leaseRule: "pause" } as const;
+const sweepPlan = fc.constantFrom(
+  { kind: "sweep" } as const,
+  { kind: "sweep", leaseRule: "isolate" } as const,
+  PAUSING_SWEEP,
+);
 const commandPlan = fc.oneof(
   { weight: 6, arbitrary: writePlan },
   { weight: 4, arbitrary: queuePlan },
-  { weight: 3, arbitrary: fc.constantFrom({ kind: "sweep" } as const, { kind: "sweep", isolates: true } as const) },
+  { weight: 3, arbitrary: sweepPlan },
   { weight: 1, arbitrary: fc.record({ kind: fc.constant("drop_database" as const), database }) },
 );
 const entryPlan = fc.record({
@@ -84,19 +90,36 @@ const transactionPlan = fc.record({
 
 test("stage: results, records, sizes and queues match the naive model after every entry", () => {
   fc.assert(
-    fc.property(historyPlan, (plan) => {
-      const expected: View[] = [];
-      const history = historyOf(plan, (model) => expected.push(viewOfModel(model)));
-      const store = new MemoryState();
-      const machine = openMachine(store);
-      for (const [i, { entry, results }] of history.entries()) {
-        const [applied] = apply(store, machine, [entry]);
-        expect(resultsOf(applied)).toEqual(results);
-        expect(viewOfStore(store)).toEqual(expected[i]);
-      }
-    }),
+    fc.property(historyPlan, (plan) => void compareWithModel(plan)),
     { numRuns: 300 },
   );
+});
+
+test("stage: messages whose leases keep expiring match the naive model, also if the rule changes in between", () => {
+  const messages = fc.array(enqueuePlan, { minLength: 1, maxLength: 3 });
+  const round = fc.record({
+    steps: fc.array(queuePlan, { maxLength: 1 }),
+    sweep: fc.oneof({ weight: 3, arbitrary: fc.constant(PAUSING_SWEEP) }, { weight: 1, arbitrary: sweepPlan }),
+  });
+  const counts = new Set<number>();
+  fc.assert(
+    fc.property(messages, fc.array(round, { minLength: 13, maxLength: 16 }), (enqueues, rounds) => {
+      const write = { kind: "write", database: "", client: null, checks: [], mutations: [], enqueues } as const;
+      const take = { kind: "queue", database: "", step: "take", deliveries: [], messagesMax: 3 } as const;
+      const applied = compareWithModel([
+        { commands: [write], newEpoch: 1, passedMs: 0 },
+        ...rounds.flatMap(({ steps, sweep }) => [
+          { commands: [take, ...steps], newEpoch: 1, passedMs: 13 * 86_400_000 },
+          { commands: [sweep], newEpoch: 1, passedMs: 5_000 },
+        ]),
+      ]);
+      for (const { count } of applied.flatMap(({ expiredLeases }) => expiredLeases)) {
+        counts.add(count);
+      }
+    }),
+    { numRuns: 60 },
+  );
+  expect(Math.max(...counts)).toBe(12);
 });
 
 test("stage: bytes, results and digests do not depend on transaction boundaries, failures or restarts", () => {
@@ -149,6 +172,19 @@ test("sweepDueAtMs: matches the store after every transaction and sweep", () => 
     }),
   );
 });
+
+function compareWithModel(plan: HistoryPlan): readonly AppliedEntry[] {
+  const expected: View[] = [];
+  const history = historyOf(plan, (model) => expected.push(viewOfModel(model)));
+  const store = new MemoryState();
+  const machine = openMachine(store);
+  return history.flatMap(({ entry, results }, i) => {
+    const applied = apply(store, machine, [entry]);
+    expect(resultsOf(applied[0])).toEqual(results);
+    expect(viewOfStore(store)).toEqual(expected[i]);
+    return applied;
+  });
+}
 
 function openMachine(store: MemoryState): StateMachine {
   return store.read(

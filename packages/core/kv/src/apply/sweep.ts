@@ -2,17 +2,18 @@
 // replica removes the same rows at the same entry.
 
 import { SWEEP_ROWS_MAX } from "../limits.ts";
+import type { LeaseRule } from "../operations/command.ts";
 import type { Database } from "../state/database-stage.ts";
 import { findStatusInRow } from "../state/queue-rows.ts";
 import { clientKeyOf, recordKey, recordMetadata } from "../state/record-codec.ts";
 import { dueTimers, isPending, putTimer, removeTimer, type Timer } from "../state/timers.ts";
 import type { ApplyContext } from "./apply-context.ts";
 import { dropDatabase, idleAtMs } from "./database-lifetime.ts";
-import { endLease, type SweepRules } from "./queue.ts";
+import { endLease } from "./queue.ts";
 import { removeRecord } from "./records.ts";
 
 /** Stops after about SWEEP_ROWS_MAX changed rows; the remaining timers are due immediately. */
-export function sweep(context: ApplyContext, rules: SweepRules): void {
+export function sweep(context: ApplyContext, leaseRule: LeaseRule | undefined): void {
   const rowsStart = context.writer.rowsChanged;
   for (const timer of dueTimers(context.writer, context.nowMs, SWEEP_ROWS_MAX)) {
     const rowsLeft = SWEEP_ROWS_MAX - (context.writer.rowsChanged - rowsStart);
@@ -20,12 +21,12 @@ export function sweep(context: ApplyContext, rules: SweepRules): void {
       return;
     }
     if (isPending(context.writer, timer)) {
-      fire(context, timer, rowsLeft, rules);
+      fire(context, timer, rowsLeft, leaseRule);
     }
   }
 }
 
-function fire(context: ApplyContext, timer: Timer, rowsMax: number, rules: SweepRules): void {
+function fire(context: ApplyContext, timer: Timer, rowsMax: number, leaseRule: LeaseRule | undefined): void {
   switch (timer.kind) {
     case "leftovers":
       removeLeftovers(context, timer, rowsMax);
@@ -35,7 +36,7 @@ function fire(context: ApplyContext, timer: Timer, rowsMax: number, rules: Sweep
       break;
     case "lease":
       removeTimer(context.writer, timer);
-      withOwner(context, timer, (database) => endLease(context, database, timer.messageId, rules));
+      withOwner(context, timer, (database) => endLease(context, database, timer.messageId, leaseRule));
       break;
     case "idle":
       removeTimer(context.writer, timer);

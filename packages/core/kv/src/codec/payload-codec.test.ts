@@ -1,11 +1,17 @@
 import { bytesToHex, hexToBytes, KvorumError } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { COMMANDS_PER_ENTRY_MAX } from "../limits.ts";
-import { decodePayload, encodePayload } from "./payload-codec.ts";
+import { clusterVersionOf, decodePayload, encodePayload } from "./payload-codec.ts";
 
 test("encodePayload: the version 1 encoding is stable, since logs contain it", () => {
   const payload = encodePayload([Uint8Array.of(0xaa), Uint8Array.of(0xbb, 0xcc)]);
   expect(bytesToHex(payload)).toBe("01" + "00000002" + "00000001aa" + "00000002bbcc");
+});
+
+test("encodePayload: records only a version that every member of the cluster can decode", () => {
+  const payloads = [2, 3, 7, 8].map((clusterVersion) => encodePayload([Uint8Array.of(1)], clusterVersion));
+  expect(payloads.map(clusterVersionOf)).toEqual([1, 3, 3, 8]);
+  expect(payloads.flatMap(decodePayload)).toHaveLength(4);
 });
 
 test("decodePayload: the commands are views into the payload", () => {

@@ -49,6 +49,19 @@ export interface FailedAttempt {
   readonly isLast: boolean;
 }
 
+/** A queue message whose listener has neither finished it nor renewed its lease. */
+export interface ExpiredLease {
+  readonly database: string;
+  /** Of the commit that enqueued the message, in hex. */
+  readonly versionstamp: string;
+  /** Among that commit's enqueues. */
+  readonly position: number;
+  /** The message's expired leases, including this one. */
+  readonly count: number;
+  /** When the message is due again; null if it was given up. */
+  readonly dueAtMs: WallMs | null;
+}
+
 export interface AppliedEntry {
   readonly epoch: Epoch;
   readonly index: LogIndex;
@@ -61,6 +74,7 @@ export interface AppliedEntry {
   /** Databases whose queue may have newly due messages: waiting listeners should poll again. */
   readonly queuesChanged: readonly string[];
   readonly failedAttempts: readonly FailedAttempt[];
+  readonly expiredLeases: readonly ExpiredLease[];
   /** Rolling digest after this entry: eight hex digits. */
   readonly digest: string;
 }

@@ -16,7 +16,7 @@ import {
 import type { StateReader } from "./state-access.ts";
 import { dueTimers } from "./timers.ts";
 
-/** `ready`: due, and no listener has taken it. `delayed`: by its `delay` or a backoff. `inFlight`: leased to a listener. */
+/** `ready`: due, and no listener has taken it. `delayed`: by its `delay`, a backoff or the pause after an expired lease. `inFlight`: leased to a listener. */
 export type MessageState = "ready" | "delayed" | "inFlight";
 
 export interface PendingMessage extends MessageId {
@@ -24,6 +24,7 @@ export interface PendingMessage extends MessageId {
   /** When it is or was due; in flight, when its lease expires. */
   readonly dueAtMs: number;
   readonly deliveries: number;
+  readonly expiredLeases: number;
   /** Including the attempt in flight. */
   readonly attemptsLeft: number;
   /** A V8 value. */
@@ -101,7 +102,8 @@ function readMessages(
       break;
     }
     const attemptsLeft = backoffMs.length + 1 - status.failures;
-    messages.push({ ...id, ...stateOf(status, nowMs), deliveries: status.deliveries, attemptsLeft, payload });
+    const { deliveries, expiredLeases } = status;
+    messages.push({ ...id, ...stateOf(status, nowMs), deliveries, expiredLeases, attemptsLeft, payload });
   }
   return messages;
 }

@@ -4,7 +4,7 @@
 //   number · 02 · message id         -> its status
 //   number · 03 · f64 due · id       -> empty: an index of waiting messages by due time
 //
-// A status is u8 version (1) · u32 deliveries · u16 failed attempts · u16 silent deliveries · u8 state · f64 time.
+// A status is u8 version (1) · u32 deliveries · u16 failed attempts · u16 expired leases · u8 state · f64 time.
 // That of an isolated message has version 2.
 import { ByteReader, ByteWriter, successorOf, type WallMs } from "@kvorum/base";
 import { readTimestamp, writeTimestamp } from "../codec/command-fields.ts";
@@ -19,8 +19,8 @@ export interface MessageStatus {
   readonly deliveries: number;
   readonly failures: number;
   /** Deliveries whose lease expired without counting as a failed attempt. */
-  readonly silentDeliveries: number;
-  /** It is delivered and run alone. Only an isolating sweep sets this. */
+  readonly expiredLeases: number;
+  /** Only a sweep of cluster version 7 sets this (apply/queue.ts). */
   readonly isIsolated: boolean;
   readonly state:
     | { readonly kind: "waiting"; readonly dueAtMs: WallMs }
@@ -116,12 +116,12 @@ export function findStatusInRow(
   return reader.uint8() === PART_STATUS ? { id: readMessageId(reader), status: decodeStatus(row) } : undefined;
 }
 
-function encodeStatus({ deliveries, failures, silentDeliveries, isIsolated, state }: MessageStatus): Uint8Array {
+function encodeStatus({ deliveries, failures, expiredLeases, isIsolated, state }: MessageStatus): Uint8Array {
   const writer = new ByteWriter(STATUS_BYTES);
   writer.uint8(isIsolated ? ISOLATED_STATUS_VERSION : STATUS_VERSION);
   writer.uint32(deliveries);
   writer.uint16(failures);
-  writer.uint16(silentDeliveries);
+  writer.uint16(expiredLeases);
   if (state.kind === "waiting") {
     writer.uint8(STATE_WAITING);
     writeTimestamp(writer, state.dueAtMs);
@@ -142,7 +142,7 @@ function decodeStatus(row: Uint8Array): MessageStatus {
   const counts = {
     deliveries: reader.uint32(),
     failures: reader.uint16(),
-    silentDeliveries: reader.uint16(),
+    expiredLeases: reader.uint16(),
     isIsolated,
   };
   const code = reader.uint8();

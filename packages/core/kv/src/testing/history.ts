@@ -45,7 +45,7 @@ interface QueuePlan {
 type CommandPlan =
   | WritePlan
   | QueuePlan
-  | { readonly kind: "sweep"; readonly isolates?: true }
+  | Extract<Command, { readonly kind: "sweep" }>
   | { readonly kind: "drop_database"; readonly database: string };
 
 /** One element per entry; an entry without commands is a noop. */

@@ -1,16 +1,9 @@
 // A naive reference model of the state machine: Maps, one command at a time, no rows, transactions or timers. The
 // property tests compare the real one against it.
-import { bytesToHex, type ClientId } from "@kvorum/base";
+import { bytesToHex, type ClientId, crc32Of } from "@kvorum/base";
 import { compareVersionstamps, type Versionstamp, versionstampedKey, versionstampToHex } from "@kvorum/keyspace";
 import { arithmeticResult } from "../apply/arithmetic.ts";
-import {
-  COMMIT_WINDOW_MAX,
-  EPHEMERAL_DATABASE_PREFIX,
-  EPHEMERAL_IDLE_MS,
-  QUEUE_ISOLATION_EXPIRIES,
-  QUEUE_LEASE_MS,
-  QUEUE_SILENT_DELIVERIES_MAX,
-} from "../limits.ts";
+import { COMMIT_WINDOW_MAX, EPHEMERAL_DATABASE_PREFIX, EPHEMERAL_IDLE_MS, QUEUE_LEASE_MS } from "../limits.ts";
 import type {
   AtomicWrite,
   Check,
@@ -21,8 +14,12 @@ import type {
   DeliveryId,
   EncodedValue,
   Enqueue,
+  LeaseRule,
   QueueStep,
 } from "../operations/command.ts";
+
+/** The longest pause after each expired lease but the last. */
+const PAUSE_BOUNDS_S = [0, 3, 15, 63, 255, 1_023, 4_095, 16_383, 65_535, 262_143, 1_048_575];
 
 interface NaiveRecord {
   readonly value: EncodedValue;
@@ -79,7 +76,7 @@ export class NaiveModel {
       case "queue":
         return { kind: "queue", deliveries: this.#step(command.database, command.step, moment) };
       case "sweep":
-        this.#sweep(moment, command.isolates === true);
+        this.#sweep(moment, command.leaseRule);
         return { kind: "done" };
       case "drop_database":
         this.databases.delete(command.database);
@@ -164,7 +161,7 @@ export class NaiveModel {
   }
 
   /** Processes due items one at a time, earliest first. */
-  #sweep(moment: Moment, isolates: boolean): void {
+  #sweep(moment: Moment, rule: LeaseRule | undefined): void {
     const { nowMs } = moment;
     for (const [name, database] of this.databases) {
       if (name.startsWith(EPHEMERAL_DATABASE_PREFIX) && database.usedAtMs + EPHEMERAL_IDLE_MS <= nowMs) {
@@ -182,7 +179,8 @@ export class NaiveModel {
         atMs: message.state === "waiting" ? Number.POSITIVE_INFINITY : message.atMs,
         order: `2 ${padded(database.madeAt)} ${idOf(message)}`,
         isPending: () => true,
-        fire: () => endLease(database, message, moment, isolates),
+        fire: () =>
+          rule === "pause" ? pause(database, message, moment) : endLease(database, message, moment, rule === "isolate"),
       })),
     ]);
     due.sort((a, b) => a.atMs - b.atMs || (a.order < b.order ? -1 : 1));
@@ -246,13 +244,33 @@ function isDelivery(message: NaiveMessage, delivery: DeliveryId): boolean {
   return message.state !== "waiting" && idOf(message) === idOf(delivery) && message.delivery === delivery.delivery;
 }
 
+function pause(database: NaiveDatabase, message: NaiveMessage, moment: Moment): void {
+  const seconds = PAUSE_BOUNDS_S[message.silent];
+  if (seconds === undefined) {
+    giveUp(database, message, moment);
+    return;
+  }
+  message.silent += 1;
+  message.isIsolated = false;
+  message.state = "waiting";
+  message.atMs = moment.nowMs + Math.floor((drawOf(message) / 2 ** 32) * (seconds * 1_000));
+}
+
+/** The checksum of the id and the count, after the two multiplications of MurmurHash3's finalizer. */
+function drawOf({ versionstamp, position, silent }: NaiveMessage): number {
+  let bits = BigInt(crc32Of(Uint8Array.from([...versionstamp, position / 256, position % 256, silent])));
+  bits = BigInt.asUintN(32, (bits ^ (bits >> 16n)) * 0x85eb_ca6bn);
+  return Number(BigInt.asUintN(32, (bits ^ (bits >> 13n)) * 0xc2b2_ae35n));
+}
+
+/** The rules of cluster versions before 8. */
 function endLease(database: NaiveDatabase, message: NaiveMessage, moment: Moment, isolates: boolean): void {
   const isExcused = isolates && !message.isIsolated;
-  if ((message.state === "confirmed" && !isExcused) || message.silent === QUEUE_SILENT_DELIVERIES_MAX) {
+  if ((message.state === "confirmed" && !isExcused) || message.silent >= 10) {
     fail(database, message, moment);
   } else {
     message.silent += 1;
-    if (isolates && message.silent >= QUEUE_ISOLATION_EXPIRIES) {
+    if (isolates && message.silent >= 3) {
       message.isIsolated = true;
     }
     message.state = "waiting";
@@ -260,22 +278,22 @@ function endLease(database: NaiveDatabase, message: NaiveMessage, moment: Moment
   }
 }
 
-function fail(database: NaiveDatabase, message: NaiveMessage, { versionstamp, nowMs }: Moment): void {
-  const { backoffMs, keysIfUndelivered, payload } = message.enqueue;
-  const pauseMs = backoffMs[message.failures];
+function fail(database: NaiveDatabase, message: NaiveMessage, moment: Moment): void {
+  const pauseMs = message.enqueue.backoffMs[message.failures];
   if (pauseMs === undefined) {
-    database.queue.delete(message);
-    for (const key of keysIfUndelivered) {
-      database.records.set(bytesToHex(key), {
-        value: { encoding: "v8", data: payload },
-        versionstamp,
-        expireAtMs: null,
-      });
-    }
+    giveUp(database, message, moment);
   } else {
     message.failures += 1;
     message.state = "waiting";
-    message.atMs = nowMs + pauseMs;
+    message.atMs = moment.nowMs + pauseMs;
+  }
+}
+
+function giveUp(database: NaiveDatabase, message: NaiveMessage, { versionstamp }: Moment): void {
+  const { keysIfUndelivered, payload } = message.enqueue;
+  database.queue.delete(message);
+  for (const key of keysIfUndelivered) {
+    database.records.set(bytesToHex(key), { value: { encoding: "v8", data: payload }, versionstamp, expireAtMs: null });
   }
 }
 

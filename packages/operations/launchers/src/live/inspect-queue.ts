@@ -1,5 +1,5 @@
-// Reads a database's queue at the leader or, failing that, at the most advanced replica: during an outage, or while the leader
-// still runs a release without InspectQueue. It does not ask for the status, which a `read` token may not see.
+// Reads a database's queue at the leader or, failing that, at the most advanced replica, as during an outage.
+// It does not ask for the status, which a `read` token may not see.
 import { KvorumError } from "@kvorum/base";
 import { validateDatabaseName } from "@kvorum/kv";
 import type { QueueInspection } from "@kvorum/protocol";
@@ -50,7 +50,9 @@ function mostAdvanced(
   throw (
     refusal ??
     new KvorumError("unreachable", `no datacenter could inspect the queue: ${[...reasons].join("; ")}`, {
-      remedy: "check kvorum status: at least one running node must be of a release that has kvorum queue",
+      remedy: errors.some(({ code }) => code === "deadline_exceeded")
+        ? "a long queue takes time to count: run kvorum queue with a longer --timeout"
+        : "check kvorum status: at least one node must be running",
     })
   );
 }
