@@ -60,7 +60,7 @@ test("restore: a second restore is refused while the first still reads its backu
       exitCode: 3,
       stderr: expect.stringContaining("another command"),
     });
-    expect(readdirSync(target)).toEqual([".restoring"]);
+    expect(readdirSync(target)).toEqual([".gitignore", ".restoring"]);
   } finally {
     first.kill("SIGKILL");
   }

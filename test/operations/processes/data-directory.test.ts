@@ -1,6 +1,6 @@
 // Where `--data` puts a cluster, and what Git sees of it.
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type UpDocument, Workplace } from "../../support/kvorum.ts";
@@ -34,6 +34,24 @@ test("--data: the root of a repository is not ignored", async () => {
   git(place, "init", "--quiet");
   await up(place, "--data", ".");
   expect(git(place, "status", "--porcelain")).toContain(".one.yaml");
+});
+
+test("a new store or restore is private and ignored, and a fixture in an existing directory can be committed", async () => {
+  await using place = new Workplace();
+  git(place, "init", "--quiet");
+  mkdirSync(join(place.directory, "fixture"));
+  writeFileSync(join(place.directory, "app.db"), "");
+  for (const store of ["store", "app.db", "fixture"]) {
+    await place.json("set", '["session"]', '"secret"', "--embedded", store);
+  }
+  await place.json("backup", ".git/store.backup", "--embedded", "store");
+  await place.json("restore", ".git/store.backup", "--embedded", "--data", "restored");
+  expect(git(place, "status", "--porcelain")).toBe("?? app.db\n?? fixture/\n");
+  const modes = ["store", "app.db.kvorum", "restored"].map((it) => statSync(join(place.directory, it)).mode & 0o777);
+  expect(modes).toEqual([0o700, 0o700, 0o700]);
+  git(place, "add", "fixture");
+  git(place, "checkout-index", "--all", "--prefix=clone/");
+  expect(await place.json("get", '["session"]', "--embedded", "clone/fixture")).toMatchObject({ value: "secret" });
 });
 
 test("--embedded=~/x: is the store that openKv() opens for that path", async () => {

@@ -8,7 +8,7 @@ import { join, resolve } from "node:path";
 import { counted, type DatacenterId, KvorumError } from "@kvorum/base";
 import { type ClusterStatus, changeRegionLease, clusterFlagOf } from "@kvorum/cluster";
 import { requireOutputDirectory, writeFailure } from "@kvorum/runtime/files";
-import { lockForSetup, refuseUnfinishedRestore } from "@kvorum/storage";
+import { lockForSetup, providePrivateDirectory, refuseUnfinishedRestore } from "@kvorum/storage";
 import { votersOf } from "@kvorum/wan";
 import { PORT_ATTEMPTS_MAX } from "../limits.ts";
 import { configureAdversary, configureWan } from "../live/active-faults.ts";
@@ -16,13 +16,7 @@ import { awaitReady, needsOperator } from "../live/await-ready.ts";
 import { ClusterConnections } from "../live/cluster-connections.ts";
 import type { ClusterRecord, DatacenterRecord } from "../live/cluster-record.ts";
 import { saveFaults } from "../live/saved-faults.ts";
-import {
-  type ClusterPlan,
-  type ClusterSettings,
-  createRecord,
-  excludeNewDataFromGit,
-  planCluster,
-} from "./cluster-plan.ts";
+import { type ClusterPlan, type ClusterSettings, createRecord, planCluster } from "./cluster-plan.ts";
 import { clearStopping } from "./cluster-processes.ts";
 import { prepareProgram } from "./compiled-code.ts";
 import { followDataLink } from "./data-link.ts";
@@ -74,9 +68,6 @@ export async function launchCluster(options: LaunchOptions): Promise<LaunchedClu
   using _lock = lockDataDirectory(options);
   const plan = planCluster(options);
   requireOutputDirectory(plan.directory);
-  if (plan.keepsData && plan.earlier === null) {
-    await excludeNewDataFromGit(plan.directory);
-  }
   for (let attempt = 1; ; attempt++) {
     try {
       return await launchOnce(plan, options);
@@ -107,6 +98,7 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
   const record = certificates === null ? plain : withTls(plain, certificates);
   options.onRecord(record);
   try {
+    providePrivateDirectory(record.directory);
     // The launcher owns even a detached cluster during start-up, so that it is not mistaken for an orphan.
     await writeClusterRecord({ ...record, launcherPid: process.pid });
     await clearStopping(record);

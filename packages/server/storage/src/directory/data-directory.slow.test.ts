@@ -38,7 +38,13 @@ test("data directory: it is created with its parents, and a clean shutdown leave
   await using temporary = await createTemporaryDirectory();
   const directory = join(temporary.path, "deep", "data");
   await writeSomething(directory);
-  expect((await readdir(directory)).toSorted()).toEqual(["identity.json", "log", "state-0", "state.json"]);
+  expect((await readdir(directory)).toSorted()).toEqual([
+    ".gitignore",
+    "identity.json",
+    "log",
+    "state-0",
+    "state.json",
+  ]);
   await using stores = await openLmdbStores({ directory, identity: IDENTITY });
   expect(stores.stateOrigin).toBe("kept");
   expect(stores.state.read((reader) => reader.get("records", KEY))).toEqual(KEY);
