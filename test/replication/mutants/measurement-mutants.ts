@@ -78,4 +78,16 @@ export const MEASUREMENT_MUTANTS: readonly Mutant[] = [
     ],
     killedBy: TRUE_REPORTS,
   },
+  {
+    name: "warm-up-counts",
+    pitfall: "lag and stale reads include the warm-up",
+    edits: [
+      {
+        file: "packages/scenarios/scenario/src/analysis/region-tallies.ts",
+        find: "phase?.recorded &&",
+        replace: "phase !== undefined &&",
+      },
+    ],
+    killedBy: TRUE_REPORTS,
+  },
 ];

@@ -79,4 +79,28 @@ export const SERVER_MUTANTS: readonly Mutant[] = [
     ],
     killedBy: { test: "packages/node/src/forward-guard.test.ts" },
   },
+  {
+    name: "age-of-received-log",
+    pitfall: "a learner proves the age of a bounded read from entries that it has not applied",
+    edits: [
+      {
+        file: "packages/core/replica/src/staleness/age-proofs.ts",
+        find: "this.#proofs.provenAsOfMs(appliedIndex)",
+        replace: "this.#proofs.knownAsOfMs(role.commitIndex)",
+      },
+    ],
+    killedBy: { test: "test/replication/replica/read-levels.test.ts" },
+  },
+  {
+    name: "credit-per-entry",
+    pitfall: "a source charges a learner's credit per entry instead of per byte",
+    edits: [
+      {
+        file: "packages/core/replica/src/shipping/ship-source.ts",
+        find: "creditBytes -= sizeBytes",
+        replace: "creditBytes -= entries.length",
+      },
+    ],
+    killedBy: { test: "packages/core/replica/src/shipping/ship-source.test.ts" },
+  },
 ];

@@ -2,6 +2,7 @@
 import { createEpoch, createLogIndex, mustExist } from "@kvorum/base";
 import { partsOfVersionstamp } from "@kvorum/keyspace";
 import type { Bookmark, Consistency, Operation, Outcome } from "@kvorum/kv";
+import { findPreset, withReplicationDelays } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../../support/replica-cluster.ts";
 
@@ -64,4 +65,20 @@ test("bounded: a partitioned region serves until its proof is too old, and then 
   const late = await cluster.outcomeOf(ASIA, readAt("a", { level: "bounded", maxStalenessMs: 2000 }, 1000));
   expect(late.kind).toBe("failed");
   expect(textOf(await cluster.outcomeOf(ASIA, getOperation("a", "eventual")))).toBe("old");
+});
+
+test("bounded: entries that a delayed region has received but not applied prove nothing", async () => {
+  const topology = withReplicationDelays(mustExist(findPreset("deploy"), "deploy"), () => 2000);
+  const cluster = new ReplicaCluster({ seed: 25, topology });
+  await cluster.untilLeader();
+  await cluster.outcomeOf(ASIA, setOperation("a", "old"));
+  await cluster.clock.advance(5000);
+  await cluster.outcomeOf("us-east4-a", setOperation("a", "new"));
+  await cluster.clock.advance(1000);
+  const tight = await cluster.outcomeOf(ASIA, readAt("a", { level: "bounded", maxStalenessMs: 500 }));
+  expect(tight).toMatchObject({ provenance: { region: "us-east4" } });
+  expect(textOf(tight)).toBe("new");
+  const loose = await cluster.outcomeOf(ASIA, readAt("a", { level: "bounded", maxStalenessMs: 3000 }));
+  expect(loose).toMatchObject({ provenance: { datacenter: ASIA } });
+  expect(textOf(loose)).toBe("old");
 });

@@ -76,6 +76,27 @@ test("report: time to visible is exact although probes poll sparsely, also after
   expect(Number(found?.max) / Math.max(...earliestMs)).toBeCloseTo(1, 2);
 });
 
+test("report: a slow link during the warm-up changes neither the lag nor the stale reads", async () => {
+  const runWith = async (timeline: readonly object[]) => {
+    const { regions } = await runOnThinLink(1, 1e7, {
+      warmup: "5s",
+      duration: "2s",
+      workloads: [
+        { ...WRITERS, ratePerSecond: 10, valueSizeBytes: 100 },
+        { clientRegion: "far", arrivals: "fixed", ratePerSecond: 20, mix: { eventualRead: 100 }, keys: WRITERS.keys },
+      ],
+      timeline,
+    });
+    return regions.find(({ region }) => region === "far");
+  };
+  const slowLink = { for: "1s", fault: { kind: "slow-link", a: "far", rttMs: 1_000 } };
+  const [inWarmup, inLoad] = [await runWith([{ at: "1s", ...slowLink }]), await runWith([{ at: "5s", ...slowLink }])];
+  expect(inWarmup?.replicationLagMs?.max).toBeLessThan(100);
+  expect(inWarmup?.staleReads.stalenessMs?.max ?? 0).toBeLessThan(100);
+  expect(inWarmup?.staleReads.reads).toBe(40);
+  expect(inLoad?.replicationLagMs?.max).toBeGreaterThan(450);
+});
+
 test("report: a peak inside a ramp is saturation, with its time", async () => {
   const ramp = [5, 15, 5, 1].map((ratePerSecond, i) => ({ at: `${20 * i}s`, ratePerSecond }));
   const { saturation } = await runOnThinLink(1, 100_000, { duration: "70s", workloads: [{ ...WRITERS, ramp }] });
