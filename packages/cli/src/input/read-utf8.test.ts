@@ -1,6 +1,7 @@
+import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { linesOf, readUtf8 } from "./read-utf8.ts";
+import { readUtf8, readUtf8Lines } from "./read-utf8.ts";
 
 const TEXT = '{"key":["name"],"value":"Müller ✅"}\n';
 const UTF16 = Buffer.from(`\uFEFF${TEXT}`, "utf16le");
@@ -33,13 +34,13 @@ test("readUtf8: empty input gives empty text", async () => {
 
 test("readUtf8: truncated or non-text input gets a specific error", async () => {
   await expect(textOf(gzipSync(TEXT).subarray(0, 30))).rejects.toThrow(/^x\.ndjson cannot be decompressed/);
-  await expect(textOf(UTF16.subarray(0, 41))).rejects.toThrow(/^x\.ndjson starts like utf-16le/);
+  await expect(textOf(UTF16.subarray(0, 41))).rejects.toThrow("x.ndjson: not UTF-8");
   await expect(textOf(Buffer.from("SQLite format 3\0 and more"))).rejects.toThrow(
     /^x\.ndjson is not text: it is a SQLite/,
   );
 });
 
-test("linesOf: yields each line once complete, and the last needs no newline", async () => {
+test("readUtf8Lines: yields each line once complete, and the last needs no newline", async () => {
   let given = 0;
   async function* typed(): AsyncGenerator<Uint8Array> {
     for (const text of ["\uFEFFone\r\n", "tw", "o\r", "\n\nfour"]) {
@@ -48,7 +49,7 @@ test("linesOf: yields each line once complete, and the last needs no newline", a
     }
   }
   const lines: (readonly [string, number])[] = [];
-  for await (const line of linesOf(readUtf8(typed(), "standard input"))) {
+  for await (const line of readUtf8Lines(typed(), "standard input")) {
     lines.push([line, given]);
   }
   expect(lines).toEqual([
@@ -57,4 +58,9 @@ test("linesOf: yields each line once complete, and the last needs no newline", a
     ["", 4],
     ["four", 4],
   ]);
+});
+
+test("readUtf8Lines: another encoding is refused, so that no character is silently replaced", async () => {
+  const lines = readUtf8Lines(Readable.from([Buffer.from("set name Müller\n", "latin1")]), "standard input");
+  await expect(Array.fromAsync(lines)).rejects.toThrow("standard input: not UTF-8");
 });

@@ -1,4 +1,4 @@
-// Converts a text stream to UTF-8, detecting its encoding and gzip compression.
+// Reads a text stream as UTF-8. It may be gzip-compressed, or UTF-16 with a byte-order mark.
 import { pipeline } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { getBOMEncoding, KvorumError } from "@kvorum/base";
@@ -24,16 +24,17 @@ export async function* readUtf8(source: AsyncIterable<Uint8Array>, name: string)
     yield beginning.subarray(beginning.indexOf(BYTE_ORDER_MARK) === 0 ? BYTE_ORDER_MARK.length : 0);
     yield* rest;
   } else {
-    yield* recode(joined(beginning, rest), encoding, name);
+    for await (const text of decode(joined(beginning, rest), encoding, name)) {
+      yield Buffer.from(text);
+    }
   }
 }
 
-/** Yields each line of UTF-8 text as soon as it is complete, without its terminator. */
-export async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
-  const decoder = new TextDecoder();
+/** Yields each line as soon as it is complete, without its terminator. Reads and throws as `readUtf8` does. */
+export async function* readUtf8Lines(source: AsyncIterable<Uint8Array>, name: string): AsyncGenerator<string> {
   let last = "";
-  for await (const chunk of chunks) {
-    const lines = `${last}${decoder.decode(chunk, { stream: true })}`.split(/\r?\n/);
+  for await (const text of decode(readUtf8(source, name), "utf-8", name)) {
+    const lines = `${last}${text}`.split(/\r?\n/);
     last = lines.pop() ?? "";
     yield* lines;
   }
@@ -75,20 +76,17 @@ async function* unpack(chunks: Chunks, name: string): Chunks {
   }
 }
 
-async function* recode(chunks: Chunks, encoding: string, name: string): Chunks {
+async function* decode(chunks: Chunks, encoding: string, name: string): AsyncGenerator<string> {
   const decoder = new TextDecoder(encoding, { fatal: true });
-  try {
-    for await (const chunk of chunks) {
-      yield Buffer.from(decoder.decode(chunk, { stream: true }));
+  const textOf = (chunk?: Uint8Array): string => {
+    try {
+      return decoder.decode(chunk, { stream: chunk !== undefined });
+    } catch (cause) {
+      throw new KvorumError("invalid_argument", `${name}: not UTF-8; save the file as UTF-8`, { cause });
     }
-    decoder.decode();
-  } catch (cause) {
-    throw new KvorumError(
-      "invalid_argument",
-      `${name} starts like ${encoding} but is not valid text in that encoding`,
-      {
-        cause,
-      },
-    );
+  };
+  for await (const chunk of chunks) {
+    yield textOf(chunk);
   }
+  yield textOf();
 }

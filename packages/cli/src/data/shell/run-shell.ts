@@ -5,7 +5,7 @@ import { writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { createInterface, type Interface } from "node:readline";
-import { linesOf, readUtf8 } from "../../input/read-utf8.ts";
+import { readUtf8Lines } from "../../input/read-utf8.ts";
 import { SHELL_HISTORY_LINES_MAX } from "../../limits.ts";
 import type { Shell } from "./shell.ts";
 
@@ -13,7 +13,7 @@ import type { Shell } from "./shell.ts";
 export async function runPiped(shell: Shell): Promise<boolean> {
   const never = new AbortController().signal;
   let isOk = true;
-  for await (const line of linesOf(readUtf8(process.stdin, "standard input"))) {
+  for await (const line of readUtf8Lines(process.stdin, "standard input")) {
     const end = await shell.run(line, never);
     if (end === "exit") {
       break;

@@ -41,7 +41,7 @@ import { KVORUM_DIRECTORY, readTextFile, resolveOutputPath, writeOutputFile } fr
 import type { CliContext } from "../../frame/cli-context.ts";
 import { Interruption } from "../../frame/interruption.ts";
 import { type OutputOptions, runCommand, runInterruptible } from "../../frame/run-command.ts";
-import { linesOf, readUtf8 } from "../../input/read-utf8.ts";
+import { readUtf8Lines } from "../../input/read-utf8.ts";
 import { SHRINK_MS_MAX } from "../../limits.ts";
 import { VERSION } from "../../version.ts";
 import { runCorpus } from "./run-corpus.ts";
@@ -258,7 +258,7 @@ async function shardsIn(source: AsyncIterable<Uint8Array>, name: string): Promis
   const shards: FoundShard[] = [];
   let lineNumber = 0;
   try {
-    for await (const line of linesOf(readUtf8(source, name))) {
+    for await (const line of readUtf8Lines(source, name)) {
       lineNumber += 1;
       const shard = findShardResult({ line, place: `${name}:${lineNumber}` });
       if (shard !== undefined) {

@@ -1,4 +1,4 @@
-// Reads user-supplied text, detecting its encoding and gzip compression, from a file or a pipe such as /dev/stdin.
+// Reads user-supplied text, which may be gzip-compressed, from a file or a pipe such as /dev/stdin.
 import { closeSync, openSync, readSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
 import { codeOf, decodeText, KvorumError } from "@kvorum/base";
@@ -15,7 +15,7 @@ export const STDIN_PATHS: readonly string[] = ["/dev/stdin", "/dev/fd/0"];
  * @param path absolute
  * @param name of the file in errors
  * @throws KvorumError invalid_argument — unreadable, larger than `bytesMax`, or a file of another type
- * @throws KvorumError invalid_config — not text, or in an undetectable encoding; includes the line
+ * @throws KvorumError invalid_config — neither UTF-8 nor UTF-16 with a byte-order mark
  */
 export function readTextFile(path: string, name: string, bytesMax: number = TEXT_FILE_BYTES_MAX): string {
   const bytes = readBytes(path, name, bytesMax);
