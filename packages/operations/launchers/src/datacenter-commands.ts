@@ -89,5 +89,5 @@ function withRecord<T>(
 ): Promise<T> {
   return record.site.kind === "hosts"
     ? work(record)
-    : withLock(join(record.directory, "members.lock"), () => work(record.site.reread(record)), signal);
+    : withLock(join(record.directory, "members-lock"), () => work(record.site.reread(record)), signal);
 }

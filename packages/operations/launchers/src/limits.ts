@@ -35,10 +35,6 @@ export const SAMPLE_GRPC_PORT = 7_400;
 export const SAMPLE_HTTP_PORT = 8_400;
 /** 128 bits. */
 export const ACCESS_TOKEN_BYTES = 16;
-/** A lock that was not renewed for this long was left by a killed command. */
-export const LOCK_MS_MAX = 5_000;
-/** Often enough that a busy machine may miss several renewals. */
-export const LOCK_RENEWAL_MS = 500;
 /** Deadline of one Admin call, in ms. */
 export const ADMIN_TIMEOUT_MS = 5_000;
 /** A status call to a live node on this machine; a paused one must not hold up the table. */
