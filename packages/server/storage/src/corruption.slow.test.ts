@@ -3,8 +3,8 @@ import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseDatacenterId } from "@kvorum/base";
+import { readProcessIdentity } from "@kvorum/runtime/platform";
 import { expect, onTestFinished, test } from "vitest";
-import { ownProcessIdentity } from "./disk/process-identity.ts";
 import type { LmdbStateStore } from "./lmdb/state-store.ts";
 import { type LmdbStores, openLmdbStores } from "./open-stores.ts";
 import { createTestEntry } from "./testing/entries.ts";
@@ -68,7 +68,7 @@ test("corrupt state: with a corrupt checkpoint both are set aside until another 
 
 test("unflushed state: after a kill it is trusted in place, and not in a copy of the volume", async () => {
   const directory = await checkpointedDirectory();
-  writeFileSync(join(directory, "lock"), JSON.stringify({ ...ownProcessIdentity(), pid: 0 }));
+  writeFileSync(join(directory, "lock"), JSON.stringify({ ...readProcessIdentity(), pid: 0 }));
   cpSync(directory, `${directory}-copy`, { recursive: true });
   await using inPlace = await open(directory);
   await using copy = await open(`${directory}-copy`);

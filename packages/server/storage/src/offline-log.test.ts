@@ -2,8 +2,8 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createLogIndex, parseDatacenterId } from "@kvorum/base";
+import { readProcessIdentity } from "@kvorum/runtime/platform";
 import { expect, test } from "vitest";
-import { ownProcessIdentity } from "./disk/process-identity.ts";
 import { openLogOffline } from "./offline-log.ts";
 import { openLmdbStores } from "./open-stores.ts";
 import { createTestEntries, createTestHardState, createTestLineage } from "./testing/entries.ts";
@@ -23,7 +23,7 @@ async function writeLog(directory: string): Promise<void> {
 test("offline log: reads a stopped node's log, and changes nothing", async () => {
   await using directory = await createTemporaryDirectory();
   await writeLog(directory.path);
-  await writeFile(join(directory.path, "lock"), JSON.stringify({ ...ownProcessIdentity(), pid: 0 })); // left by a kill
+  await writeFile(join(directory.path, "lock"), JSON.stringify({ ...readProcessIdentity(), pid: 0 })); // left by a kill
   const file = join(directory.path, "log", "files", "000000000000001.log");
   const before = await readFile(file);
   await using log = await openLogOffline(directory.path);
@@ -46,7 +46,7 @@ test("offline log: a directory that is in use or has no log is rejected", async 
   await using directory = await createTemporaryDirectory();
   await expect(openLogOffline(directory.path)).rejects.toMatchObject({ code: "invalid_argument" });
   await writeLog(directory.path);
-  await writeFile(join(directory.path, "lock"), JSON.stringify(ownProcessIdentity()));
+  await writeFile(join(directory.path, "lock"), JSON.stringify(readProcessIdentity()));
   const refused = { code: "data_locked", details: { pid: process.pid } };
   await expect(openLogOffline(directory.path)).rejects.toMatchObject(refused);
 });

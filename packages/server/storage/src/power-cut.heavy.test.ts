@@ -3,8 +3,8 @@
 import { readdir, readFile, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createLogIndex, parseDatacenterId } from "@kvorum/base";
+import { readProcessIdentity } from "@kvorum/runtime/platform";
 import { expect, test } from "vitest";
-import { ownProcessIdentity } from "./disk/process-identity.ts";
 import { type LmdbStores, openLmdbStores } from "./open-stores.ts";
 import { createTestEntries, createTestLineage } from "./testing/entries.ts";
 import { createTemporaryDirectory } from "./testing/temporary-directory.ts";
@@ -46,7 +46,7 @@ function ignoreGone(error: NodeJS.ErrnoException): void {
 }
 
 function leaveLock(directory: string, bootId: string | null): Promise<void> {
-  return writeFile(join(directory, "lock"), JSON.stringify({ ...ownProcessIdentity(), pid: 0, bootId }));
+  return writeFile(join(directory, "lock"), JSON.stringify({ ...readProcessIdentity(), pid: 0, bootId }));
 }
 
 test("power cut: the state rolls back to its last checkpoint every time, and the log is kept", async () => {
@@ -77,7 +77,7 @@ test("power cut: if a process is killed before it restores the state, the next o
   await first.state.checkpoint();
   write(first, 2);
   await cutPower(directory.path, first);
-  await leaveLock(directory.path, ownProcessIdentity().bootId); // left by a process of this boot that only took the lock
+  await leaveLock(directory.path, readProcessIdentity().bootId); // left by a process of this boot that only took the lock
   await using second = await openIn(directory.path);
   expect([second.stateOrigin, valueIn(second)]).toEqual(["restored", 1]);
 });

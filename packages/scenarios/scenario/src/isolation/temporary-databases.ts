@@ -6,7 +6,7 @@ import { randomBytes } from "node:crypto";
 import { KvorumError } from "@kvorum/base";
 import type { Cluster, ClusterKv } from "@kvorum/cluster";
 import type { Operation, Outcome } from "@kvorum/kv";
-import { livenessOf, readProcessIdentity } from "@kvorum/runtime/platform";
+import { livenessOf, readScopedProcessIdentity } from "@kvorum/runtime/platform";
 import type { KvObserver } from "@kvorum/sdk";
 import { z } from "zod";
 import { DATABASE_LEASE, OPERATION_TIMEOUT_MS } from "../limits.ts";
@@ -55,7 +55,7 @@ export class TemporaryDatabases implements Isolation, AsyncDisposable {
       await this.#dropAbandoned(kv);
       await kv
         .atomic()
-        .set(OWNER_KEY, readProcessIdentity())
+        .set(OWNER_KEY, readScopedProcessIdentity())
         .set(LEASE_KEY, true, { expireIn: this.#leaseMs })
         .commit();
       this.#renewing = this.#renew();

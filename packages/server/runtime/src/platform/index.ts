@@ -9,12 +9,16 @@ export {
 } from "./control-files.ts";
 export { flushFile, flushFileData, syncDirectory } from "./flush.ts";
 export {
-  hasCertainlyExited,
   INITIAL_PID_NAMESPACE,
   type NamespacedProcess,
   readPidNamespace,
 } from "./pid-namespace.ts";
-export { livenessOf, type ProcessIdentity, readProcessIdentity } from "./process-identity.ts";
+export {
+  livenessOf,
+  type ProcessIdentity,
+  readProcessIdentity,
+  readScopedProcessIdentity,
+} from "./process-identity.ts";
 export {
   findProcessInfo,
   hasDeletedDirectory,

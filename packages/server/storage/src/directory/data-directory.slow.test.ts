@@ -8,9 +8,8 @@ import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
 import { mustExist, parseDatacenterId } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
-import { hasProcessTable } from "@kvorum/runtime/platform";
+import { hasProcessTable, readProcessIdentity } from "@kvorum/runtime/platform";
 import { expect, test, vi } from "vitest";
-import { NO_PROCESS, ownProcessIdentity, type ProcessIdentity } from "../disk/process-identity.ts";
 import { openLogOffline } from "../offline-log.ts";
 import { openLmdbStores } from "../open-stores.ts";
 import { createTestEntries } from "../testing/entries.ts";
@@ -18,6 +17,7 @@ import { createTemporaryDirectory } from "../testing/temporary-directory.ts";
 import type { DataIdentity } from "./data-identity.ts";
 import { acquireDirectoryLock } from "./directory-lock.ts";
 import { lockFileIn } from "./kernel-lock.ts";
+import { type LockMark, NO_PROCESS } from "./lock-mark.ts";
 
 const IDENTITY: DataIdentity = { cluster: "test", datacenter: parseDatacenterId("us-east4-a") };
 const KEY = Uint8Array.of(1);
@@ -30,7 +30,7 @@ async function writeSomething(directory: string): Promise<void> {
 }
 
 /** Leaves the lock file of a process that died with the directory open. */
-function leaveLock(directory: string, mark: ProcessIdentity | string): Promise<void> {
+function leaveLock(directory: string, mark: LockMark | string): Promise<void> {
   return writeFile(join(directory, "lock"), typeof mark === "string" ? mark : JSON.stringify(mark));
 }
 
@@ -151,7 +151,7 @@ test("data directory: a live process's lock is respected, and a dead one's is ta
   await writeSomething(temporary.path);
   const other = spawn(process.execPath, ["-e", "process.stdin.resume()"], { stdio: ["pipe", "ignore", "inherit"] });
   const pid = mustExist(other.pid, "pid");
-  await leaveLock(temporary.path, { ...ownProcessIdentity(), pid, startTicks: null });
+  await leaveLock(temporary.path, { ...readProcessIdentity(), pid, startTicks: null });
   const refused = openLmdbStores({ directory: temporary.path, identity: IDENTITY });
   await expect(refused).rejects.toMatchObject({ code: "data_locked", details: { pid } });
   other.kill("SIGKILL");
@@ -167,7 +167,7 @@ test("data directory: a live process that is invisible from here also holds the 
   const other = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
   await once(other.stdout, "data");
   // As seen from another container, where no process has that pid.
-  const unseen = { ...ownProcessIdentity(), pid: NO_PROCESS };
+  const unseen = { ...readProcessIdentity(), pid: NO_PROCESS };
   await leaveLock(temporary.path, unseen);
   const identity = { ...IDENTITY, cluster: "crash-test" };
   await expect(openLmdbStores({ directory: temporary.path, identity })).rejects.toMatchObject({ code: "data_locked" });
@@ -198,7 +198,7 @@ test("data directory: unrelated files are allowed", async () => {
 
 test("data directory: without a start time, a live pid in the mark does not hold the lock; the kernel decides", async () => {
   await using temporary = await createTemporaryDirectory();
-  const mark: ProcessIdentity = { ...ownProcessIdentity(), startTicks: null, hasKernelLock: true };
+  const mark: LockMark = { ...readProcessIdentity(), startTicks: null, hasKernelLock: true };
   await leaveLock(temporary.path, mark);
   await using _stores = await openLmdbStores({ directory: temporary.path, identity: IDENTITY });
   await leaveLock(temporary.path, mark);
@@ -216,12 +216,12 @@ test("data directory: without a start time, a live pid in the mark does not hold
 test("data directory: a reused pid does not hold a lock", async ({ skip }) => {
   skip(!hasProcessTable(), "needs the start times of /proc");
   await using temporary = await createTemporaryDirectory();
-  await leaveLock(temporary.path, { ...ownProcessIdentity(), startTicks: "1" });
+  await leaveLock(temporary.path, { ...readProcessIdentity(), startTicks: "1" });
   await writeSomething(temporary.path);
 });
 
 test.each([
-  ["an earlier boot", { ...ownProcessIdentity(), bootId: "11111111-2222-3333-4444-555555555555" }],
+  ["an earlier boot", { ...readProcessIdentity(), bootId: "11111111-2222-3333-4444-555555555555" }],
   ["an unknown boot", { pid: 0, startTicks: null, bootId: null }],
   ["a torn lock file", '{"pid":12'],
 ])("data directory: a lock of %s means an unflushed state, which is emptied; the log stays", async (_, mark) => {
