@@ -100,8 +100,6 @@ export const BENCH_RECORDS_MAX = 10_000_000;
 /** Runs of one sweep or of `run --seeds`: hours of work. The reports of a scenario's seeds, about 100 kB each, are held together. */
 export const SCENARIO_RUNS_MAX = 50_000;
 export const SCENARIO_SEEDS_MAX = 2_000;
-/** Values in a JSON file that is read whole: three times those of the largest profile, and about 200 MB in memory. */
-export const JSON_VALUES_MAX = 2_000_000;
 /** A report.json of 64 datacenters and 16 phases has about 20 MB. */
 export const REPORT_BYTES_MAX = 64 * 1024 * 1024;
 

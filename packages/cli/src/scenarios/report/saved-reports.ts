@@ -6,10 +6,10 @@ import { pathToFileURL } from "node:url";
 import { KvorumError } from "@kvorum/base";
 import { readTextFile } from "@kvorum/runtime/files";
 import { compareReports, formatReportTable, formatVerdict, type Report, reportSchema } from "@kvorum/scenario";
+import { parseJson } from "@kvorum/wan";
 import type { CliContext } from "../../frame/cli-context.ts";
 import { type OpenerEnvironment, openerFor, startOpener } from "../../frame/open-page.ts";
 import { type OutputOptions, runCommand } from "../../frame/run-command.ts";
-import { parseJson } from "../../input/parse-json.ts";
 import { REPORT_BYTES_MAX } from "../../limits.ts";
 import { formatComparison } from "./format-comparison.ts";
 

@@ -5,9 +5,8 @@ import { loadTopology, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { readTextFile } from "@kvorum/runtime/files";
 import { findRegionProblems, loadScenario, trafficSchema, workloadsFromTraffic } from "@kvorum/scenario";
 import { shownPath } from "@kvorum/scenario/loading";
-import { findPreset, PRESET_NAMES } from "@kvorum/wan";
+import { findPreset, PRESET_NAMES, parseJson } from "@kvorum/wan";
 import { z } from "zod";
-import { parseJson } from "../../input/parse-json.ts";
 import { PROFILE_BYTES_MAX } from "../../limits.ts";
 import { fieldText, topologyReference } from "./scenario-templates.ts";
 

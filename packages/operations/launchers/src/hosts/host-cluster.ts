@@ -1,4 +1,5 @@
 // A cluster on other hosts, described by a file: its topology, and where each datacenter is reached from here.
+
 import { isIPv6 } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
@@ -6,6 +7,7 @@ import { KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { loadTopology } from "@kvorum/cluster";
 import { type ClientAccess, completeAccess, reserveLookupThreads } from "@kvorum/protocol";
 import { readTextFile } from "@kvorum/runtime/files";
+import { parseJson } from "@kvorum/wan";
 import { z } from "zod";
 import type { ClusterRecord } from "../live/cluster-record.ts";
 import { HOST_SITE } from "./host-site.ts";
@@ -66,10 +68,7 @@ function accessFrom(
 }
 
 function parse(path: string): z.output<typeof fileSchema> {
-  try {
-    return fileSchema.parse(JSON.parse(readTextFile(resolve(path), path)));
-  } catch (error) {
-    const text = error instanceof z.ZodError ? z.prettifyError(error) : KvorumError.from(error).message;
-    throw new KvorumError("invalid_config", `${path} does not describe a cluster: ${text}`, { cause: error });
-  }
+  return parseJson(readTextFile(resolve(path), path), fileSchema, (reason) => {
+    throw new KvorumError("invalid_config", `${path} does not describe a cluster: ${reason}`);
+  });
 }

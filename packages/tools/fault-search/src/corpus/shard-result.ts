@@ -1,5 +1,7 @@
 // The output of `kvorum sim --shard --json`: one line that can be extracted from a log.
+
 import { KvorumError } from "@kvorum/base";
+import { parseJson } from "@kvorum/wan";
 import { z } from "zod";
 import { SEEDS_MAX } from "../limits.ts";
 import { corpusSchema } from "./corpus.ts";
@@ -58,23 +60,14 @@ export function findShardResult({
     new KvorumError("invalid_argument", `${place}: a shard's result cannot be read: ${why}`, {
       remedy: "remove that line, and rerun its shard with this release",
     });
-  const parsed = shardResultSchema.safeParse(parseJson(line.slice(start), refusal));
-  if (!parsed.success) {
-    throw refusal(parsed.error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`).join("; "));
-  }
-  const { index, whole, corpus } = parsed.data;
-  if (!coversItsSeeds(parsed.data)) {
+  const result = parseJson(line.slice(start), shardResultSchema, (reason) => {
+    throw refusal(reason);
+  });
+  const { index, whole, corpus } = result;
+  if (!coversItsSeeds(result)) {
     throw refusal(`${corpus.runs} runs are not shard ${index}/${whole.shards} of ${countSeeds(whole.seeds)} seeds`);
   }
-  return { ...parsed.data, place };
-}
-
-function parseJson(text: string, refusal: (why: string) => KvorumError): unknown {
-  try {
-    return JSON.parse(text);
-  } catch (cause) {
-    throw refusal(`it is truncated or corrupt (${KvorumError.from(cause).message})`);
-  }
+  return { ...result, place };
 }
 
 function coversItsSeeds({ index, whole: { seeds, shards }, corpus }: ShardResult): boolean {

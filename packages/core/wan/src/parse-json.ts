@@ -1,25 +1,31 @@
 // Parses a JSON file of a known schema in bounded time and memory, whatever it holds.
-import { schemaProblems } from "@kvorum/wan";
+import { KvorumError } from "@kvorum/base";
 import type { z } from "zod";
-import { JSON_VALUES_MAX } from "../limits.ts";
+import { JSON_VALUES_MAX } from "./limits.ts";
+import { schemaProblems } from "./schema-problems.ts";
 
 /** A shorter list may be a tuple, which must stay whole. */
 const SHORT_LIST_LENGTH = 10;
 const ELEMENTS_FIRST = 1_000;
 
-/** @param refuse called with the first problem */
-export function parseJson<T>(text: string, schema: z.ZodType<T>, refuse: (reason: string) => never): T {
+/** @param refuse called with the first problem, which may quote the text */
+export function parseJson<T>(
+  text: string,
+  schema: z.ZodType<T>,
+  refuse: (reason: string) => never,
+  valuesMax: number = JSON_VALUES_MAX,
+): T {
   let values = 0;
   for (const _ of text.matchAll(/[,[{]/g)) {
-    if (++values > JSON_VALUES_MAX) {
-      refuse(`it has more than ${JSON_VALUES_MAX} values`);
+    if (++values > valuesMax) {
+      refuse(`it has more than ${valuesMax} values`);
     }
   }
   let value: unknown;
   try {
     value = JSON.parse(text);
-  } catch {
-    refuse("it is not JSON");
+  } catch (error) {
+    refuse(`it is not JSON: ${KvorumError.from(error).message}`);
   }
   // zod collects every problem, and millions of them do not fit in memory. So validate prefixes of the lists, doubling their length.
   for (let elements = ELEMENTS_FIRST; ; elements *= 2) {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { z } from "zod";
-import { JSON_VALUES_MAX } from "../limits.ts";
+import { JSON_VALUES_MAX } from "./limits.ts";
 import { parseJson } from "./parse-json.ts";
 
 function parse(value: unknown) {
