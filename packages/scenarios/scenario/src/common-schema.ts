@@ -36,8 +36,9 @@ export const percentNumber = z.number().min(0).max(100);
 export function listUpTo<Member extends z.ZodType>(
   countMax: number,
   member: Member,
+  { needsOne = false } = {},
 ): z.ZodType<readonly z.output<Member>[], readonly z.input<Member>[]> {
-  const list = z.array(member).max(countMax).readonly();
+  const list = (needsOne ? z.array(member).min(1) : z.array(member)).max(countMax).readonly();
   const counted = z.preprocess((value, context) => {
     if (Array.isArray(value) && value.length > countMax) {
       context.addIssue(`at most ${countMax} of them, found ${value.length}`);

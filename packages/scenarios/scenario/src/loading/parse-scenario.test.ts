@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { WORKLOADS_MAX } from "../limits.ts";
+import { PHASES_MAX, WORKLOADS_MAX } from "../limits.ts";
 import { scenarioJsonSchema } from "../schema/scenario-schema.ts";
 import { MINIMAL, problemsOf } from "../testing/minimal-scenario.ts";
 import { defineScenario, loadScenario } from "./parse-scenario.ts";
@@ -47,6 +47,16 @@ test.for([
   ["1h", 3_600_000],
 ] as const)("loadScenario: a duration of %s is %d ms", ([text, durationMs]) => {
   expect(loadScenario(MINIMAL.replace("10s", text)).phases[0]?.durationMs).toBe(durationMs);
+});
+
+test("loadScenario: the error for too many phases has the limit and their number", () => {
+  const withPhases = (length: number): string => {
+    const phases = Array.from({ length }, (_, i) => ({ name: `phase-${i}`, duration: "1s" }));
+    return MINIMAL.replace("duration: 10s", `phases: ${JSON.stringify(phases)}`);
+  };
+  expect(loadScenario(withPhases(PHASES_MAX)).phases).toHaveLength(PHASES_MAX);
+  expect(problemsOf(withPhases(17))).toEqual([expect.stringMatching(/: phases: at most 16 of them, found 17$/)]);
+  expect(problemsOf(withPhases(0))[0]).toContain("phases");
 });
 
 test("loadScenario: too many workloads are rejected by their count, without validating each", () => {

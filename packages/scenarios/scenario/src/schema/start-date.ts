@@ -1,22 +1,16 @@
 // The start date of a scenario: the wall time at which its virtual clock starts.
 import { KvorumError } from "@kvorum/base";
-import { type Cluster, START_DATES } from "@kvorum/cluster/portable";
+import { type Cluster, parseDate, START_DATES } from "@kvorum/cluster/portable";
 import { z } from "zod";
 
-/** A time without an offset would depend on the machine's time zone. */
-const isoDate = z.union([
-  z.iso.date(),
-  z.iso.datetime({ offset: true }),
-  z.iso.datetime({ offset: true, precision: -1 }),
-]);
 const FORM_RULE =
   'a start date is text such as "2028-02-29" or "2028-02-28T23:59:00Z": a day that exists, and a time only with Z or an offset';
 
 /** Its output is in ms since 1970. */
 export const startDateText = z
   .string(FORM_RULE)
-  .refine((text) => isoDate.safeParse(text).success, FORM_RULE)
-  .transform((text) => Date.parse(text))
+  .refine((text) => !Number.isNaN(parseDate(text)), FORM_RULE)
+  .transform(parseDate)
   .refine(
     (atMs) => atMs >= Date.parse(START_DATES.min) && atMs <= Date.parse(START_DATES.max),
     `a start date is from ${START_DATES.min} to ${START_DATES.max}`,

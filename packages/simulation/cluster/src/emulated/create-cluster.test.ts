@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { createCluster } from "./create-cluster.ts";
 
-test.each(["2028-02-28T23:59:00Z", "1970-01-02", "2000-01-01T01:00+01:00", new Date(Date.UTC(9999, 0, 1))])(
+test.each(["2028-02-28T23:59:00Z", "1970-01-02", "2000-01-01 01:00+0100", new Date(Date.UTC(9999, 0, 1))])(
   "startDate %s: the clock shows it exactly, and expiry counts from it",
   async (startDate) => {
     await using cluster = await createCluster("deploy", { startDate });

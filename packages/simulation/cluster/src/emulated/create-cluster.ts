@@ -1,7 +1,7 @@
 // createCluster(): a simulated cluster for Node, with its data in memory or in a directory.
 
 import { KvorumError } from "@kvorum/base";
-import { START_DATES } from "@kvorum/cluster/portable";
+import { parseDate, START_DATES } from "@kvorum/cluster/portable";
 import type { VerdictObserver } from "@kvorum/measurements";
 import { type ReplicaSettings, SILENT_OBSERVER } from "@kvorum/replica";
 import { type Lag, type Topology, type TopologyInput, topologyFrom, withLag } from "@kvorum/wan";
@@ -90,19 +90,13 @@ export async function createCluster(
   return new EmulatedCluster(cluster, mayJump ? new TestTime(cluster, cluster.time) : null);
 }
 
-/** A time without an offset would depend on the machine's time zone. */
-const ISO_DATE = /^(\d{4}-\d\d-\d\d)(?:T\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:\d\d))?$/;
-
 function parseStartDate(date: Date | string, time: CreateClusterOptions["time"]): number {
   if (time === "real") {
     throw new KvorumError("invalid_argument", 'createCluster: startDate needs virtual time, but time is "real"', {
       remedy: "remove one of the two options",
     });
   }
-  // Date.parse would guess at other formats, and take February 30 for a day in March.
-  const day = typeof date === "string" ? ISO_DATE.exec(date)?.[1] : undefined;
-  const isIso = day !== undefined && new Date(day).toJSON()?.startsWith(day);
-  const atMs = isIso || typeof Object(date).getTime === "function" ? new Date(date).getTime() : Number.NaN;
+  const atMs = typeof Object(date).getTime === "function" ? new Date(date).getTime() : parseDate(String(date));
   if (!(atMs >= Date.parse(START_DATES.min) && atMs <= Date.parse(START_DATES.max))) {
     const expected = `a date from ${START_DATES.min} to ${START_DATES.max}`;
     throw new KvorumError("invalid_argument", `createCluster: startDate is ${String(date)}, expected ${expected}`, {
