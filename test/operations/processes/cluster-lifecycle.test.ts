@@ -145,7 +145,7 @@ workloads:
     keys: { prefix: k, count: 10, distribution: uniform }
     valueSizeBytes: 100
 expectations:
-  - { figure: durability.lost, equals: 0 }
+  - { metric: durability.lost, equals: 0 }
 `;
 
 test("run: a scenario on a cluster of its own, its report, and an exit code that is its verdict", async () => {

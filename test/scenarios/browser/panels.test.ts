@@ -94,7 +94,7 @@ test("scenarios: a custom scenario runs, and errors are reported with their line
     "{ name: readers, clientRegion: asia-southeast1, keys: { count: 5 }, ratePerSecond: 20, mix: { eventualRead: 100 } }";
   await run(
     page,
-    `name: mine\nduration: 2s\nworkloads:\n  - ${workload}\nexpectations:\n  - { figure: durability.lost, above: 0 }\n`,
+    `name: mine\nduration: 2s\nworkloads:\n  - ${workload}\nexpectations:\n  - { metric: durability.lost, above: 0 }\n`,
   );
   const expectations = page.getByRole("region", { name: "Expectations" });
   expect(await expectations.getByRole("listitem").first().textContent()).toMatch(

@@ -168,7 +168,7 @@ duration: 2s
 workloads:
   - { name: readers, clientRegion: ${SINGAPORE}, keys: { count: 5 }, ratePerSecond: 20, mix: { write: 20, strongRead: 20, eventualRead: 60 } }
 expectations:
-  - { figure: durability.lost, equals: 0 }
+  - { metric: durability.lost, equals: 0 }
 `;
   await outcomeOf({ kind: "watch", key: "greeting" });
   expect(await outcomeOf({ kind: "run", scenario })).toEqual({ kind: "done" });
