@@ -14,6 +14,7 @@ test.for([
   { commit: "09c7feb", format: 3, objects: 7 },
   { commit: "797c451", format: 3, objects: 7 },
   { commit: "be0c5b9", format: 3, objects: 6 },
+  { commit: "19b61cd", format: 3, objects: 7 },
 ])(
   "released archive: format $format of $commit verifies, and restores each recorded point whole",
   async ({ commit, objects }) => {
