@@ -33,26 +33,44 @@ export class Periods {
 
   /** Call after each block. */
   observe(nowMs: number, phase: PlacedPhase, { leader }: PolledStatus): void {
-    const before = this.#conditions;
-    const now = {
+    const conditions = {
       phase: phase.name,
       faults: this.#timeline.changes,
       leader: `${leader?.epoch} ${leader?.term} ${leader?.lease?.held}`,
     };
-    const isFault = now.faults !== before.faults || this.#timeline.isInjecting;
-    this.#faultAtMs = isFault ? nowMs : this.#faultAtMs;
-    // A lease that has missed two renewals may expire. After a fault, it needs that long to show whether it will.
-    const twoRenewalsMs = 2 * REGION_LEASE_RENEWAL_SHARE * this.#leaseMs;
-    const isExpiring = leader?.lease?.held === true && leader.lease.expiresInMs < this.#leaseMs - twoRenewalsMs;
-    const isRecent = nowMs - this.#faultAtMs < FAULT_EFFECT_MS_MAX + this.#leaseMs;
-    const isDisturbed = isFault || (isRecent && (isExpiring || now.leader !== before.leader));
-    if (isDisturbed) {
-      this.reactsUntilMs = nowMs + Math.max(FAULT_SETTLE_MS, isFault ? twoRenewalsMs : 0);
+    if (conditions.faults !== this.#conditions.faults || this.#timeline.isInjecting) {
+      this.#faultAtMs = nowMs;
+      // After a fault, the lease needs two renewals to show whether it will expire.
+      this.reactsUntilMs = nowMs + Math.max(FAULT_SETTLE_MS, this.#twoRenewalsMs);
+      this.#startPeriod(phase);
+    } else if (
+      this.#followsFault(nowMs) &&
+      (conditions.leader !== this.#conditions.leader || this.#mayExpire(leader))
+    ) {
+      this.reactsUntilMs = nowMs + FAULT_SETTLE_MS;
+      this.#startPeriod(phase);
+    } else if (conditions.phase !== this.#conditions.phase) {
+      this.#startPeriod(phase);
     }
-    if (isDisturbed || now.phase !== before.phase) {
-      this.current += 1;
-      this.steadyFromMs = Math.max(this.steadyFromMs, this.reactsUntilMs, phase.fromMs + LEAD_IN_MS);
-    }
-    this.#conditions = now;
+    this.#conditions = conditions;
+  }
+
+  get #twoRenewalsMs(): number {
+    return 2 * REGION_LEASE_RENEWAL_SHARE * this.#leaseMs;
+  }
+
+  /** Whether the last fault can still cause an election, or the expiry of a lease. */
+  #followsFault(nowMs: number): boolean {
+    return nowMs - this.#faultAtMs < FAULT_EFFECT_MS_MAX + this.#leaseMs;
+  }
+
+  /** Whether the leader's lease has missed two renewals. */
+  #mayExpire(leader: PolledStatus["leader"]): boolean {
+    return leader?.lease?.held === true && leader.lease.expiresInMs < this.#leaseMs - this.#twoRenewalsMs;
+  }
+
+  #startPeriod(phase: PlacedPhase): void {
+    this.current += 1;
+    this.steadyFromMs = Math.max(this.steadyFromMs, this.reactsUntilMs, phase.fromMs + LEAD_IN_MS);
   }
 }
