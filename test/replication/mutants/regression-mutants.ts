@@ -18,10 +18,9 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
         replace: "if (!ending.isEnding) this.#sendChunks();",
       },
       {
-        file: "packages/core/replica/src/replica.ts",
-        find: "this.#parts.gracefulShutdown.endIfDrained();",
-        replace:
-          "this.#parts.gracefulShutdown.endIfDrained(); if (this.#parts.shipping.wakeAtMs <= now) this.#requestIteration();",
+        file: "packages/core/replica/src/replica-loop.ts",
+        find: "gracefulShutdown.endIfDrained();",
+        replace: "gracefulShutdown.endIfDrained(); if (this.parts.shipping.wakeAtMs <= now) this.requestIteration();",
       },
     ],
     killedBy: { test: "test/replication/faults/snapshot-source-stops.heavy.test.ts" },

@@ -13,7 +13,6 @@ const LONG_FILES = [
   "packages/client/sdk/src/remote/remote-submitter.ts",
   "packages/client/sdk/src/remote/router.ts",
   "packages/core/replica/src/failover/epoch-coordinator.ts",
-  "packages/core/replica/src/replica.ts",
   "packages/core/replica/src/requests/router.ts",
   "packages/core/replica/src/roles/voter-role.ts",
   "packages/core/replica/src/shipping/source-follower.ts",

@@ -29,7 +29,7 @@ export function shareApply(datacenters: readonly SimDatacenter[]): void {
   const results = new SharedResults();
   for (const { process } of datacenters) {
     if (process?.stores.state instanceof MemoryStateStore) {
-      process.replica?.delegateApply(results.join(process.stores.state));
+      process.replica?.simulation.delegateApply(results.join(process.stores.state));
     }
   }
 }

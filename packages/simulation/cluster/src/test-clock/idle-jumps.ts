@@ -91,7 +91,7 @@ export class IdleJumps {
 export function announceJump(cluster: SimCluster, lengthMs: number): void {
   const transitMs = findTransitMs(cluster);
   for (const replica of cluster.replicas) {
-    replica.wallClocksJumped(lengthMs, transitMs);
+    replica.simulation.wallClocksJumped(lengthMs, transitMs);
   }
 }
 
