@@ -1,4 +1,4 @@
-// Serves Admin.InspectQueue from a snapshot of the local state. Nothing is logged or forwarded, so older peers are not involved.
+// Serves Admin.InspectQueue from a snapshot of the local state. Nothing is logged or forwarded.
 import { setImmediate } from "node:timers/promises";
 import { KvorumError } from "@kvorum/base";
 import { QUEUE_INSPECT_MESSAGES_MAX, type QueueContents, scanQueue, validateDatabaseName } from "@kvorum/kv";

@@ -13,7 +13,7 @@ export function isSameHistory(one: string, other: string): boolean {
 }
 
 /** The random part of an id, which is all that earlier releases compare; 0 if it has none. */
-export function historyNumberOf(id: string): number {
+function historyNumberOf(id: string): number {
   const [first = "", restoreIndex] = id.split("-");
   return restoreIndex === undefined ? Number.parseInt(first, 16) : Number(restoreIndex);
 }

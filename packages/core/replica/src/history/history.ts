@@ -40,7 +40,7 @@ export interface History extends HistorySummary {
   readonly stage: (typeof STAGES)[number];
   /** The id of its oldest known ancestor, or its own. */
   readonly rootId: string;
-  /** When the history began; 0 if unknown. Peers of release 0.3.0 compare it. */
+  /** When the history began; 0 if unknown. */
   readonly startedAtMs: number;
   /** The members towards which the history is provisional: none of its nodes has heard from them since it was bootstrapped. */
   readonly unconfirmed: readonly DatacenterId[];

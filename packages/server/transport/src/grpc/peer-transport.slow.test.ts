@@ -4,7 +4,7 @@ import { createServer, type Server } from "node:net";
 import { setImmediate } from "node:timers/promises";
 import { Metadata } from "@grpc/grpc-js";
 import { createInstantMs, type DatacenterId, mustExist, parseDatacenterId, parseRegion } from "@kvorum/base";
-import type { PeerMessage } from "@kvorum/replica";
+import { type PeerMessage, PROTOCOL_VERSION } from "@kvorum/replica";
 import { expect, test, vi } from "vitest";
 import { CLOCK_POLL_INTERVAL_MS } from "../limits.ts";
 import { monotonicNowMs } from "../monotonic-clock.ts";
@@ -16,6 +16,7 @@ import { clockOriginMs, clockShiftMs, setClockOrigin } from "./peer-clock.ts";
 import { type AcceptedLane, GrpcPeerTransport } from "./peer-transport.ts";
 
 const CLUSTER = "test";
+const UPGRADE_STEP = /before 0\.11\.0; stop every node, upgrade them all, and start them/;
 
 interface RunningProcess {
   readonly server: GrpcServer;
@@ -29,6 +30,11 @@ async function reservePort(): Promise<number> {
   const port = portOf(server);
   await new Promise((resolve) => server.close(resolve));
   return port;
+}
+
+/** Of a peer that speaks this protocol version. The first version sends none. */
+function metadataOf(version: number): Metadata {
+  return Metadata.fromHttp2Headers(version === 1 ? {} : { "kvorum-peer-protocol": String(version) });
 }
 
 function portOf(server: Server): number {
@@ -136,11 +142,54 @@ test("gRPC peer transport: a caller that is from another cluster or is not a pee
     { cluster: "other", datacenter: "dc-b" },
     { cluster: CLUSTER, datacenter: parseDatacenterId("dc-z") },
   ]) {
-    expect(() => transport.accept(caller, "raft", { metadata: new Metadata() } as never)).toThrow(
-      expect.objectContaining({ code: "data_mismatch" }),
+    expect(() => transport.accept(caller, "raft", { metadata: metadataOf(PROTOCOL_VERSION) } as never)).toThrow(
+      expect.objectContaining({ code: "data_mismatch", message: expect.stringContaining("whose peers are") }),
     );
   }
   transport.close();
+});
+
+test("gRPC peer transport: a caller before 0.11.0 is refused with the upgrade step, and one of 0.11.0 is accepted", async () => {
+  await using world = createGrpcWorld();
+  const transport = await world.start(B);
+  const open = (version: number): void => {
+    const call = Object.assign(new EventEmitter(), {
+      metadata: metadataOf(version),
+      sendMetadata: vi.fn(),
+      end: vi.fn(),
+    });
+    transport.accept({ cluster: CLUSTER, datacenter: A }, "raft", call as unknown as AcceptedLane);
+  };
+  for (const version of [1, 6]) {
+    expect(() => open(version)).toThrow(UPGRADE_STEP);
+  }
+  expect(transport.findVersion(A)).toBeUndefined();
+  open(7);
+  expect(transport.findVersion(A)).toBe(7);
+});
+
+test("gRPC peer transport: a dialed peer before 0.11.0 gets no message, and is reported with the upgrade step", async () => {
+  await using world = createGrpcWorld();
+  const old = await world.start(B);
+  const accept = old.accept.bind(old);
+  vi.spyOn(old, "accept").mockImplementation((caller, lane, call) => {
+    call.sendMetadata(metadataOf(6));
+    accept(caller, lane, call);
+  });
+  const unreached = Promise.withResolvers<string>();
+  const transport = new GrpcPeerTransport({
+    cluster: CLUSTER,
+    local: A,
+    peers: [{ datacenter: B, address: await world.addressOf(B) }],
+    emulatedWan: NO_PEER_WAN,
+    nowMs: monotonicNowMs,
+    onUnreached: (_, reason) => unreached.resolve(reason),
+  });
+  transport.send(B, { kind: "ping", pingId: 1 });
+  const reason = await unreached.promise;
+  transport.close();
+  expect(reason).toMatch(UPGRADE_STEP);
+  expect(world.received(B)).toEqual([]);
 });
 
 test("gRPC peer transport: an added peer can exchange messages, and a removed one cannot", async () => {
@@ -152,9 +201,9 @@ test("gRPC peer transport: an added peer can exchange messages, and a removed on
     }
   });
   a.removePeer(B);
-  expect(() => a.accept({ cluster: CLUSTER, datacenter: B }, "forward", { metadata: new Metadata() } as never)).toThrow(
-    /whose peers are dc-c/,
-  );
+  expect(() =>
+    a.accept({ cluster: CLUSTER, datacenter: B }, "forward", { metadata: metadataOf(PROTOCOL_VERSION) } as never),
+  ).toThrow(/whose peers are dc-c/);
   a.send(B, { kind: "ping", pingId: 1 });
   const address = await world.addressOf(B);
   a.addPeer({ datacenter: B, address });
@@ -199,7 +248,11 @@ test("gRPC peer transport: a stream delivers nothing once the peer has opened an
   await using world = createGrpcWorld();
   const transport = await world.start(B);
   const open = () => {
-    const call = Object.assign(new EventEmitter(), { metadata: new Metadata(), sendMetadata: vi.fn(), end: vi.fn() });
+    const call = Object.assign(new EventEmitter(), {
+      metadata: metadataOf(PROTOCOL_VERSION),
+      sendMetadata: vi.fn(),
+      end: vi.fn(),
+    });
     transport.accept({ cluster: CLUSTER, datacenter: A }, "forward", call as unknown as AcceptedLane);
     return (pingId: number) => {
       const frame = new PeerFrameWriter();
