@@ -80,7 +80,7 @@ export function readAttempts(reader: ByteReader, deliveries: readonly Delivery[]
   return deliveries.map((delivery) => ({ ...delivery, attempt: readAttempt(reader) }));
 }
 
-/** For a client or a peer of 0.10.0 or earlier, which cannot decode them. */
+/** For a client of 0.10.0 or earlier, which cannot decode them. */
 export function withoutAttempts(outcome: Outcome): Outcome {
   return outcome.kind === "queue" && outcome.deliveries.length > 0
     ? { kind: "queue", deliveries: outcome.deliveries.map(({ attempt: _attempt, ...delivery }) => delivery) }
