@@ -1,4 +1,7 @@
 // What @kvorum/sampling and @kvorum/sweep share with the runner, so that all have one definition of each workload and metric.
+//
+// The dependency is narrow in one direction only. The runner knows sampling through two ports (run/sampling-ports.ts), but sampling
+// builds on all of the following, so a change to any of it can change sampled results.
 
 export { OPERATION_KINDS, type OperationKind } from "@kvorum/measurements";
 export { peakExposureOf } from "./analysis/exposure.ts";

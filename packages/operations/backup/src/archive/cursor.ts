@@ -1,4 +1,8 @@
 // Decides whether a cluster may write to an archive, and finds where the archive ends on its log.
+//
+// A base is a copy of the state at one index, and a segment is an object with consecutive entries. A forced failover forks the log,
+// so a log is a list of spans, one for each of its epochs, and a piece is the part of a segment that is on that log. A range is a base
+// and the pieces that follow it without a gap: every commit in it can be restored.
 import { equalBytes, KvorumError, mustExist } from "@kvorum/base";
 import type { NodeLogPage } from "@kvorum/protocol";
 import type { Entry } from "@kvorum/raft";
@@ -13,21 +17,28 @@ import { epochOf, historyNameOf } from "./log-sources.ts";
 import { knownEpochs, mainRangesOf, piecesOn, type Range, type Span, spansOf } from "./ranges.ts";
 import { chooseRetention, retentionNameOf } from "./retention.ts";
 
-/** The archive's end on the log of one epoch. */
-export interface Cursor {
+/** The log that a cursor follows. It is fixed until the cursor is placed again. */
+interface FollowedLog {
+  /** The history's name in the archive. */
   readonly history: string;
-  /** The epoch that the cluster was in when the cursor was placed, and its log. */
+  /** When the history began, at the cluster's first start or at a restore. */
+  readonly startedAtMs: number;
+  /** The epoch that the cluster was in when the cursor was placed. */
   readonly epoch: number;
   readonly spans: readonly Span[];
-  readonly startedAtMs: number;
   /** The archived log has no gap after this entry. */
   readonly sinceIndex: number;
   /** Entries up to here were archived once. If they are missing, the store lost them: that is not recorded as a gap. */
   readonly provenIndex: number;
-  /** The last archived entry, and a test of whether a node's entry at that index is the same. */
+}
+
+/** The archive's end on that log. The archiver advances it. */
+export interface Cursor extends FollowedLog {
+  /** The last archived entry. */
   index: number;
+  /** Whether a node's entry at `index` is the archived one. */
   isLastEntry: (entry: Entry) => boolean;
-  /** The newest base that this log continues. */
+  /** The newest base that this log continues; null: the archiver must take one. */
   base: Base | null;
   /** The archive has every commit before this time; 0: it has no restorable point. */
   completeAtMs: number;

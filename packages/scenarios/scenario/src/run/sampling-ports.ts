@@ -1,4 +1,5 @@
-// All that the runner knows of sampling: one port that runs the load, and one that gives the results. @kvorum/sampling implements both.
+// All that the runner knows of sampling: one port that runs the load, and one that gives the results. @kvorum/sampling implements both,
+// with much of this package's code: ../internals.ts lists it.
 import type { Cluster, SamplingControls } from "@kvorum/cluster";
 import type { Measured } from "@kvorum/report";
 import type { OutageContext } from "../analysis/outages.ts";
