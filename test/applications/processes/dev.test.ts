@@ -170,11 +170,13 @@ test("dev: names the slow and the stale line of the notes example, survives a pa
   const page = await fetch(`${europe}/notes`);
   expect(await page.text()).toContain("in europe-west3");
   expect(page.headers.get("server-timing")).toContain("11 sequential round trips");
-  await dev.logged(/europe-west3 +GET \/notes {2}200 .* 11 sequential round trips to us-east4\n.*\n/);
+  await dev.logged(
+    /europe-west3 +GET \/notes {2}200 .* 11 sequential round trips to us-east4 {2}11 reads from \S+\n.*\n/,
+  );
   expect(dev.log).toMatch(
     new RegExp(`10 × get \\["note", \\*\\] strong .* db.ts:${lineOf("const { value } =")} < routes.ts:`),
   );
-  expect(dev.log).toContain("use getMany, 10 keys at a time (saves");
+  expect(dev.log).toContain("use getMany, 10 keys at a time, unless a key depends on an earlier read (saves");
 
   await project.json("fault", "isolate", "europe-west3");
   expect(await textOf(`${europe}/notes/3`)).toContain("Sample note 3");

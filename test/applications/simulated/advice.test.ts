@@ -46,7 +46,10 @@ async function profile(handler: Handler) {
   try {
     const events: CallEvent[] = [];
     const ends: RequestEvent[] = [];
-    const recorder = new RequestRecorder((event) => (event.kind === "request" ? ends.push(event) : events.push(event)));
+    const recorder = new RequestRecorder(
+      (event) => (event.kind === "request" ? ends.push(event) : events.push(event)),
+      { own: region, primary: "us-east4" },
+    );
     const seeds = topology.regions.flatMap(({ datacenters }) => datacenters);
     const parts = {
       submitter: cluster.connect({ region: parseRegion(region), seeds, name: "user" }),
@@ -94,7 +97,7 @@ async function racesOf(handler: Handler): Promise<readonly string[]> {
 test.each<[kind: string, advice: string, before: Handler, after: Handler]>([
   [
     "sequential_reads",
-    "use getMany, 10 keys at a time",
+    "use getMany, 10 keys at a time, unless a key depends on an earlier read",
     async (kv) => valuesOf(await sequentially(IDS, (id) => kv.get(["row", id]))),
     async (kv) =>
       valuesOf(
@@ -103,18 +106,9 @@ test.each<[kind: string, advice: string, before: Handler, after: Handler]>([
   ],
   [
     "sequential_reads",
-    "use Promise.all",
+    "use Promise.all, unless a key depends on an earlier read",
     (kv) => sequentially(FEW, (id) => listOf(kv, ["shelf", id])),
     (kv) => Promise.all(FEW.map((id) => listOf(kv, ["shelf", id]))),
-  ],
-  [
-    "independent_reads",
-    "use getMany",
-    async (kv) => {
-      const first = await kv.get(["a"]);
-      return valuesOf([first, await kv.get(["b"])]);
-    },
-    async (kv) => valuesOf(await kv.getMany([["a"], ["b"]])),
   ],
   [
     "repeated_read",
@@ -183,6 +177,14 @@ test("advice: a list without a limit that is read to its end is reported, with w
   expect(Number(pattern.exec(small.findings[0]?.summary ?? "")?.[1]) / addedMs).toBeCloseTo(1, 1);
   const limited = await profile(async (kv) => [await listOf(kv, ["row"]), await kv.list({ prefix: ["shelf"] }).next()]);
   expect(limited.findings.map(({ kind }) => kind)).not.toContain("unlimited_list");
+});
+
+test("advice: a read whose key is computed from an earlier result gets none", async () => {
+  const { findings } = await profile(async (kv) => {
+    const { value } = await kv.get<string>(["a"]);
+    return await kv.get(["row", [...String(value)].reverse().join("")]);
+  });
+  expect(findings).toEqual([]);
 });
 
 async function limit(kv: Kv, handle: () => Promise<unknown>): Promise<unknown> {
@@ -255,15 +257,6 @@ test.each<[string, Handler]>([
     (kv) => sequentially(FEW, async (id) => kv.set(["row", id + 1], (await kv.get(["row", id])).value)),
   ],
   ["a search for a free key", (kv) => sequentially([22, 23, 24], (id) => kv.get(["row", id]))],
-  [
-    "a chain of keys",
-    async (kv) => {
-      await kv.atomic().set(["next", 1], 2).set(["next", 2], 3).set(["next", 3], 0).commit();
-      for (let id = 1; id > 0; ) {
-        id = Number((await kv.get(["next", id])).value);
-      }
-    },
-  ],
 ])("advice: %s gets only its cost", async (_, handler) => {
   const { findings } = await profile(handler);
   expect([...new Set(findings.map(({ advice, savedMs }) => `${advice}${savedMs}`))]).toEqual(["0"]);

@@ -47,7 +47,6 @@ function addRequest(
       method: "get",
       callId: i,
       followsAtOnce: true,
-      dependsOnCallId: 0,
       database: "",
       outcome: "ok",
       origin: { id: 1, trigger: "http", name, startedAtMs },

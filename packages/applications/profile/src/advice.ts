@@ -26,35 +26,22 @@ export type ReadSource = (file: string) => readonly string[];
 /** Code that may skip what follows it, or that begins another function. `next()` is how a middleware calls its handler. */
 const CONTROL_TRANSFER = /\b(?:return|throw|function|next)\b|=>/;
 
-/** Part of an id, a number or a hash. */
-const WORD_WITH_DIGIT = /[a-z]*\d[a-z\d]*/gi;
-
 /** For reads from one line. @param all the calls of the request */
 export function adviseReadLoop(reads: Calls, all: Calls): Advice | undefined {
   const found = reads.map(({ entries }) => entries > 0);
   // A loop that ends at its first hit or miss is a search, whose keys are not known in advance.
   const isSearch = found.slice(0, -1).every((it) => it !== found.at(-1));
-  if (isSearch || !areIndependent(reads, all)) {
+  if (isSearch || !spanOf(reads, all).every(isRead) || !isUninterrupted(reads, all)) {
     return undefined;
   }
+  // The calls cannot show that: a key may be a hash of an earlier result.
+  const condition = "unless a key depends on an earlier read";
   return reads.every(({ method }) => method === "get")
-    ? { text: `use getMany, ${READ_RANGES_MAX} keys at a time`, roundTrips: Math.ceil(reads.length / READ_RANGES_MAX) }
-    : { text: "use Promise.all", roundTrips: 1 };
-}
-
-/** For reads from several lines. They may rely on their order, which one snapshot keeps and Promise.all would not. */
-export function adviseSeparateReads(reads: Calls, all: Calls): Advice | undefined {
-  const known = `${reads[0]?.key} ${reads[0]?.event.origin.name}`;
-  // An id that is neither in the path nor in the first key may have been computed from a result.
-  const mayBeComputed = ({ key }: Call, i: number): boolean =>
-    reads.slice(0, i).some(({ entries }) => entries > 0) &&
-    (key.match(WORD_WITH_DIGIT) ?? []).some((word) => !known.includes(word));
-  const fits =
-    reads.length <= READ_RANGES_MAX &&
-    reads.every(({ method, consistency }) => method === "get" && consistency === reads[0]?.consistency);
-  return fits && !reads.some(mayBeComputed) && areIndependent(reads, all)
-    ? { text: "use getMany", roundTrips: 1 }
-    : undefined;
+    ? {
+        text: `use getMany, ${READ_RANGES_MAX} keys at a time, ${condition}`,
+        roundTrips: Math.ceil(reads.length / READ_RANGES_MAX),
+      }
+    : { text: `use Promise.all, ${condition}`, roundTrips: 1 };
 }
 
 /** Never Promise.all: it would let other requests see a later write before an earlier one. */
@@ -121,13 +108,6 @@ export function adviseListBatches(batches: Calls, all: Calls): Advice | undefine
   return roundTrips < batches.length && spanOf(batches, all).every(isRead) && isUninterrupted(batches, all)
     ? { text: `use batchSize: ${LIST_BATCH_ENTRIES_DEFAULTED_MAX}`, roundTrips }
     : undefined;
-}
-
-/** Whether all the keys were known before the first read, and the request changed nothing until the last. */
-function areIndependent(reads: Calls, all: Calls): boolean {
-  const [first, ...later] = reads;
-  const areKnown = later.every(({ event }) => event.kind === "read" && event.dependsOnCallId < (first?.callId ?? 0));
-  return areKnown && spanOf(reads, all).every(isRead) && isUninterrupted(reads, all);
 }
 
 /** Whether the application itself made the calls, on one database, and waited for nothing else between them, such as a fetch or a timer. */

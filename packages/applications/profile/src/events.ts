@@ -50,9 +50,9 @@ export interface ReadEvent extends RoundTrip {
   /** The first range as it was requested. */
   readonly requested: HexRange | null;
   readonly consistency: string;
+  /** Of a bounded read. */
+  readonly maxStalenessMs?: number;
   readonly servedBy: string | null;
-  /** The latest call of the request whose result its keys may come from; 0: none. */
-  readonly dependsOnCallId: number;
 }
 
 export interface WriteEvent extends RoundTrip {

@@ -5,7 +5,6 @@ import {
   adviseListBatches,
   adviseReadLoop,
   adviseRepeatedRead,
-  adviseSeparateReads,
   adviseWrites,
   type Call,
   type Calls,
@@ -24,7 +23,7 @@ export function findingsOf(calls: Calls, wholeLists: readonly WholeList[], readS
   const batched = byCall.filter((batches) => batches.length > 1 && firstOf(batches).method === "list");
   const explained = new Set([...loops, ...batched].flat());
   const repeats = findRepeatedReads(calls, explained);
-  const runs = findRuns(calls, new Set([...explained, ...repeats.flatMap((reads) => reads.slice(1))]));
+  const runs = findWriteRuns(calls, explained);
   return [
     ...loops.map((loop) => loopFinding(loop, calls, readSource)),
     ...batched.map((batches) => batchesFinding(batches, calls)),
@@ -126,19 +125,14 @@ function repeatFinding(reads: Calls, all: Calls): Finding {
   return findingFrom("repeated_read", reads, { summary, advice: adviseRepeatedRead(reads, all) });
 }
 
-/** Calls from different lines that were awaited one after another: writes, or reads whose keys were known before the first. */
-function findRuns(calls: Calls, explained: ReadonlySet<Call>): readonly Calls[] {
+/** Writes from different lines that were awaited one after another. */
+function findWriteRuns(calls: Calls, explained: ReadonlySet<Call>): readonly Calls[] {
   const runs: Call[][] = [[]];
   for (const call of calls) {
     const run = mustExist(runs.at(-1), "the current run");
-    const [first] = run;
-    const { event } = call;
-    if (explained.has(call) || !isCostly(call)) {
+    if (explained.has(call) || !isCostly(call) || call.event.kind === "read") {
       runs.push([]);
-    } else if (
-      first?.event.kind === event.kind &&
-      (event.kind === "write" ? call.database === first.database : event.dependsOnCallId < first.callId)
-    ) {
+    } else if (call.database === run[0]?.database) {
       run.push(call);
     } else {
       runs.push([call]);
@@ -150,10 +144,9 @@ function findRuns(calls: Calls, explained: ReadonlySet<Call>): readonly Calls[] 
 
 function runFinding(run: Calls, all: Calls, readSource: ReadSource): Finding {
   const call = firstOf(run);
-  const isRead = call.consistency !== null;
-  return findingFrom(isRead ? "independent_reads" : "separate_writes", run, {
-    summary: `${run.length} ${isRead ? "independent reads" : "writes"} in ${sequentialCount(run)} round trips: ${callText(call)}${otherLinesText(run)}`,
-    advice: isRead ? adviseSeparateReads(run, all) : adviseWrites(run, all, readSource),
+  return findingFrom("separate_writes", run, {
+    summary: `${run.length} writes in ${sequentialCount(run)} round trips: ${callText(call)}${otherLinesText(run)}`,
+    advice: adviseWrites(run, all, readSource),
   });
 }
 

@@ -93,7 +93,7 @@ export interface ProfiledCall {
   readonly outcome: string;
   /** The datacenter; null when the call failed. */
   readonly servedBy: string | null;
-  /** Whether it had to go to the primary region. */
+  /** A write, a strong read, or a weaker read that the primary region answered in place of a replica in the caller's region. */
   readonly toPrimary: boolean;
   /** Entries read, or mutations and messages written. */
   readonly entries: number;
@@ -110,7 +110,6 @@ export type FindingKind =
   | "sequential_reads"
   | "sequential_writes"
   | "repeated_read"
-  | "independent_reads"
   | "separate_writes"
   | "list_batches"
   | "unlimited_list"

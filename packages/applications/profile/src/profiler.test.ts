@@ -18,7 +18,7 @@ function roundTrip(startedAtMs: number) {
 function read(key: Key, atMs: number, more: Partial<ReadEvent> = {}): ReadEvent {
   const { start, end } = (more.method === "list" ? prefixRange : singleKeyRange)(encodeKey(key));
   const range = { start: bytesToHex(start), end: bytesToHex(end), entries: 1 };
-  const served = { consistency: "strong", servedBy: "us-a", versionstamp: stamp(5), dependsOnCallId: 0 };
+  const served = { consistency: "strong", servedBy: "us-a", versionstamp: stamp(5) };
   const frames = ["db.ts:1", "app.ts:2"];
   return {
     kind: "read",
@@ -88,33 +88,25 @@ test("findings: sequential reads from one line are a loop, with the varying key 
 
 test("findings: concurrent reads, and one helper called from three lines, are no loop", () => {
   expect(findingsOf(NAMES.map((name, i) => read(["user", name], i)))).toEqual([]);
-  expect(
-    findingsOf(NAMES.map((name, i) => read([name], 10 * i, { frames: ["db.ts:1", `app.ts:${i}`] }))),
-  ).toMatchObject([
-    {
-      kind: "independent_reads",
-      summary: '3 independent reads in 3 round trips: get ["ada"] strong, then app.ts:1, app.ts:2',
-    },
-  ]);
+  expect(findingsOf(NAMES.map((name, i) => read([name], 10 * i, { frames: ["db.ts:1", `app.ts:${i}`] })))).toEqual([]);
 });
 
 const at = (line: number) => ({ frames: [`app.ts:${line}`] });
 
-test("findings: a sign-up in straight-line code has a repeated read, independent reads and separate writes", () => {
+test("findings: a sign-up in straight-line code has a repeated read and separate writes", () => {
   const reads = [["name"], ["mail"], ["invite"], ["name"]].map((key, i) => read(key, 10 * i, at(i)));
   const writes = [4, 5, 6, 7].map((i) => write([`${i}`], 10 * i, at(i)));
   expect(findingsOf([...reads, ...writes]).map(({ kind, count, savedMs }) => [kind, count, savedMs])).toEqual([
     ["separate_writes", 4, 30],
-    ["independent_reads", 3, 20],
     ["repeated_read", 2, 0],
   ]);
 });
 
-test("findings: none for a read whose key was read, a read after a write of its key, or one call of a library", () => {
+test("findings: none for reads on different lines, a read after a write of its key, or one call of a library", () => {
   const session = read(["session"], 0, at(1));
-  expect(findingsOf([session, read(["user"], 10, { ...at(2), dependsOnCallId: session.callId })])).toEqual([]);
+  expect(findingsOf([session, read(["user"], 10, at(2))])).toEqual([]);
   expect(findingsOf([read(["a"], 0, at(1)), write(["a"], 10, at(2)), read(["a"], 20, at(3))])).toEqual([]);
-  expect(findingsOf([read(["a"], 0, at(1)), read(["b"], 10, at(1))])).toEqual([]);
+  expect(findingsOf([write(["a"], 0, at(1)), write(["b"], 10, at(1))])).toEqual([]);
 });
 
 test("findings: one key in a loop is a repeated read, without advice, since it may be polling", () => {

@@ -134,7 +134,7 @@ export class Profiler implements ProfileSource {
         consistency: isRead ? call.consistency : null,
         offsetMs: call.startedAtMs - event.startedAtMs,
         servedBy: isRead ? call.servedBy : isAnswered ? leader : null,
-        ...(isRead && !toPrimary ? this.writes.stalenessOf(call, differsAtLeader) : FRESH),
+        ...(isRead && call.consistency !== "strong" ? this.writes.stalenessOf(call, differsAtLeader) : FRESH),
       };
     });
     const { readSource = () => [] } = this.#options;

@@ -75,12 +75,14 @@ export class RouteTotals {
     if (here === undefined || there === undefined || !isComplete || kind === "background" || kind === "unattributed") {
       return undefined;
     }
-    // A connection set-up is one more round trip on the same link.
-    const durationMs = durationWith(
-      request,
-      ({ toPrimary, hasReconnected }) =>
-        (hasReconnected ? 2 : 1) * (toPrimary ? there.primaryMs - here.primaryMs : there.nearestMs - here.nearestMs),
-    );
+    const durationMs = durationWith(request, ({ toPrimary, consistency, hasReconnected }) => {
+      // If the primary region is the nearest, its answer to a weaker read does not show that other regions would need it.
+      const needsPrimary =
+        consistency === null || consistency === "strong" || (toPrimary && here.nearestMs < here.primaryMs);
+      const addedMs = needsPrimary ? there.primaryMs - here.primaryMs : there.nearestMs - here.nearestMs;
+      // A connection set-up is one more round trip on the same link.
+      return (hasReconnected ? 2 : 1) * addedMs;
+    });
     return { route, region, durationMs, kvMs: Math.max(0, request.kvMs + durationMs - request.durationMs) };
   }
 }

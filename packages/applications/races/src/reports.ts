@@ -7,6 +7,7 @@ export {
   formatRaceReportWith,
   gapsOf,
   headingOf,
+  isCompleteSearch,
   isPassing,
   mergeRaceReports,
   mergeWriteLines,

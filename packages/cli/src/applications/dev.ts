@@ -17,7 +17,7 @@ export function createDevCommand(context: CliContext): Command {
     .argument("<command...>", "the command that starts the application")
     .option(
       "--region <region>",
-      "run a copy here; repeatable (default: every region with a datacenter; with --races, the primary region)",
+      "run a copy here; repeatable (default: every region with a datacenter; with --races or --baseline, the primary region)",
       collect,
     )
     .addOption(
@@ -42,13 +42,17 @@ export function createDevCommand(context: CliContext): Command {
       "exit with 1 if a request makes more sequential round trips to the primary region",
       integerBetween(0, Number.MAX_SAFE_INTEGER),
     )
-    .option("--races", "at exit, search the recorded requests for races, and exit with 1 if there is one")
+    .option(
+      "--races",
+      "at exit, search the recorded requests for races, and exit with 1 if there is one or the search is incomplete",
+    )
     .addOption(
       new Option(
         "--baseline <file>",
-        "as --races, on empty data, and exit with 1 on what is worse than in this file",
+        "run on empty data, and exit with 1 on a weaker read, an added round trip or a race that this file does not list",
       ).implies({ races: true }),
     )
+    .option("--no-races", "with --baseline, check only consistency levels and round trips")
     .option("--update-baseline", "write that file from this run")
     .addOption(new Option("--no-record", "do not record requests for kvorum races").conflicts(["races", "baseline"]))
     .option("--open", "open the console in the browser")
@@ -59,7 +63,7 @@ export function createDevCommand(context: CliContext): Command {
       "kvorum dev --open -- node server.js",
       "kvorum dev --lag 2s -- node server.js",
       "kvorum dev --region asia-southeast1 --max-round-trips 3 --out profile -- deno test -A",
-      "kvorum dev --baseline races.baseline.json -- npm run test:e2e",
+      "kvorum dev --baseline kvorum.baseline.json --no-races -- npm test",
     )
     .action(async (command: readonly string[], options: DevOptions) => {
       let exitCode = 0;

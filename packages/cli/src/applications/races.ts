@@ -15,7 +15,7 @@ A file exports the actions, and optionally a setup that runs before every schedu
   export const actions = { pay: () => db.markPaid("ada"), signIn: () => db.newSession("ada") };
 
 There, Deno.openKv() opens a store in memory. Other effects, such as fetch(), are real and happen in every run.
-Exit code 1 means that a race or a regression was found, that nothing could be checked, or that a recorded route is gone.`;
+Exit code 1 means that a race or a regression was found, that the search was incomplete, or that a recorded route is gone.`;
 
 export function createRacesCommand(context: CliContext): Command {
   return new CliCommand("races")
@@ -34,7 +34,7 @@ export function createRacesCommand(context: CliContext): Command {
     .addOption(
       new Option(
         "--baseline <file>",
-        "exit with 1 on a new or fixed race, a slower route, or a write that is no longer searched",
+        "exit with 1 on a new or fixed race, a weaker read, a slower route, or a write that is no longer searched",
       ).conflicts("time"),
     )
     .option("--update-baseline", "write that file from this search, and accept its races")

@@ -3,9 +3,14 @@ import { bytesToHex, sumOf } from "@kvorum/base";
 import { singleKeyRange, versionstampToHex } from "@kvorum/keyspace";
 import { isForLeader, type KvEntry, type Operation, type Outcome, type ReadRange } from "@kvorum/kv";
 import type { CallEvent, ReadEvent } from "@kvorum/profile";
-import type { KnownValues } from "./known-values.ts";
 
 export type ProfiledOperation = Extract<Operation, { kind: "read" | "watch" | "commit" }>;
+
+/** Where the application runs, and where the leader is now. */
+export interface Regions {
+  readonly own: string;
+  primary: string;
+}
 
 type CallFields = Pick<
   CallEvent,
@@ -19,12 +24,11 @@ export function isProfiled(operation: Operation): operation is ProfiledOperation
   );
 }
 
-/** @param known what the request had read before, which the outcome is added to */
 export function callEventOf(
   operation: ProfiledOperation,
   outcome: Outcome,
   call: CallFields,
-  known: KnownValues | undefined,
+  regions: Regions,
 ): CallEvent {
   const result = outcome.kind === "failed" ? outcome.code : outcome.kind === "check_failed" ? outcome.kind : "ok";
   if (operation.kind === "commit") {
@@ -50,19 +54,20 @@ export function callEventOf(
       : operation.keys.map((key) => ({ ...singleKeyRange(key), limit: 1, reverse: false }));
   const answer = outcome.kind === "read" ? outcome : undefined;
   const entries = answer?.ranges.flat() ?? [];
+  // Inside the primary region, a weaker read is answered there only because that is nearest.
+  const isFromRemotePrimary = answer?.provenance.region === regions.primary && regions.own !== regions.primary;
   return {
     kind: "read",
     ...call,
     database: operation.database ?? "",
     outcome: result,
-    toPrimary: isForLeader(operation) || answer?.provenance.strong === true,
+    toPrimary: isForLeader(operation) || answer?.provenance.strong === true || isFromRemotePrimary,
     consistency: operation.consistency.level,
+    ...(operation.consistency.level === "bounded" && { maxStalenessMs: operation.consistency.maxStalenessMs }),
     requested: ranges[0] === undefined ? null : { start: bytesToHex(ranges[0].start), end: bytesToHex(ranges[0].end) },
     ranges: answer === undefined ? [] : ranges.map((range, i) => coveredRange(range, answer.ranges[i] ?? [])),
     entries: entries.length,
     valueBytes: sumOf(entries, ({ value }) => value.data.length),
-    // If the request's earlier results are not known, this read counts as depending on all earlier calls.
-    dependsOnCallId: known?.addRead(call.callId, ranges, entries) ?? call.callId,
     servedBy: answer?.provenance.datacenter ?? null,
     versionstamp: answer === undefined ? null : versionstampToHex(answer.provenance.versionstamp),
   };

@@ -19,9 +19,6 @@ export const CLOCK_DRIFT_MS_MAX = 50;
 /** How long reads wait to share a socket write. Short, because the supervisor compares them with the leader on arrival. */
 export const BATCH_DELAY_MS = 10;
 
-/** Of the results that one request's keys are compared with. Past it, a read counts as dependent on them. */
-export const KNOWN_BYTES_MAX: number = 64 * 1024;
-
 /** Call sites that are remembered as background work. */
 export const BACKGROUND_SITES_MAX = 1_000;
 

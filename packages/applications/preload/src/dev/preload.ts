@@ -15,12 +15,16 @@ export function installHook(config: DevHookConfig): void {
   const { addresses, access, region } = config;
   const link = new SupervisorLink(config);
   const capture = config.isRecording ? new RequestCapture((message) => link.send(message)) : undefined;
+  const regions = { own: region, primary: config.primaryRegion };
+  link.onPrimaryRegion = (primary) => {
+    regions.primary = primary;
+  };
   const recorder = new RequestRecorder((event, finished) => {
     if (finished !== undefined) {
       capture?.finish(finished);
     }
     link.send(event);
-  });
+  }, regions);
   const observer = capture === undefined ? recorder : capturing(recorder, capture);
   const ports = new ServerPorts(config, (message) => link.send(message));
   // All handles share one client, which stays open: discovering the cluster takes a round trip to every region.

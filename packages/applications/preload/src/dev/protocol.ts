@@ -29,6 +29,8 @@ export interface DevHookConfig extends HookConfig {
   readonly addresses: readonly string[];
   readonly access: ClientAccess;
   readonly isRecording: boolean;
+  /** Until the supervisor announces another. */
+  readonly primaryRegion: string;
 }
 
 /** The port that a copy's server got, by the port that it named; 0: only other copies have started it so far. */
@@ -86,6 +88,7 @@ export type HookMessage =
 export type SupervisorMessage =
   | { readonly kind: "opened"; readonly database: string }
   | { readonly kind: "recording"; readonly recording: Recording }
+  | { readonly kind: "primary_region"; readonly region: string }
   | BroadcastMessage;
 
 /** NODE_OPTIONS has the same quoting as JSON for spaces, quotes and backslashes. */

@@ -5,8 +5,7 @@ import type { Operation, Outcome } from "@kvorum/kv";
 import { BusyTime, type CallEvent, type Origin, type RequestEvent, RoundTripCounter } from "@kvorum/profile";
 import { realTime } from "@kvorum/runtime";
 import { isApplicationSite, type KvCall, type KvObserver, type SendOperation } from "@kvorum/sdk";
-import { callEventOf, isProfiled } from "./call-event.ts";
-import { KnownValues } from "./known-values.ts";
+import { callEventOf, isProfiled, type Regions } from "./call-event.ts";
 import {
   BACKGROUND_SITES_MAX,
   CLOCK_DRIFT_MS_MAX,
@@ -56,7 +55,6 @@ type Result = Pick<RequestEvent, "status" | "failed">;
 export interface RecordedRequest {
   origin: Origin;
   readonly timing: ServerTiming;
-  readonly known: KnownValues;
   /** By their ids. */
   readonly lists: Map<number, KvCall>;
   callsInFlight: number;
@@ -85,6 +83,7 @@ const UNATTRIBUTED_ID = -2;
 export class RequestRecorder implements KvObserver {
   readonly needsFrames = true;
   readonly #report: Report;
+  readonly #regions: Regions;
   readonly #current = new AsyncLocalStorage<Context>();
   readonly #callIds = new WeakMap<KvCall, number>();
   /** The origins of HTTP requests that await their response, oldest first. */
@@ -93,7 +92,9 @@ export class RequestRecorder implements KvObserver {
   #lastId = 0;
   #originMs = 0;
 
-  constructor(report: Report) {
+  /** @param regions by default, the store has a single region */
+  constructor(report: Report, regions: Regions = { own: "", primary: "" }) {
+    this.#regions = regions;
     this.#report = report;
   }
 
@@ -111,7 +112,6 @@ export class RequestRecorder implements KvObserver {
     return {
       origin,
       timing: new ServerTiming(),
-      known: new KnownValues(),
       lists: new Map(),
       callsInFlight: 0,
       end: null,
@@ -205,7 +205,7 @@ export class RequestRecorder implements KvObserver {
     const site = siteOf(call, request);
     const origin = request?.origin ?? this.#originWithoutRequest(site.frames, lastIdAtStart);
     const fields = { origin, callId, method: call.method, ...site, startedAtMs, durationMs, followsAtOnce };
-    const event = { ...callEventOf(operation, outcome, fields, request?.known), afterOriginId: ended?.origin.id };
+    const event = { ...callEventOf(operation, outcome, fields, this.#regions), afterOriginId: ended?.origin.id };
     this.#report(call.hasReconnected ? { ...event, hasReconnected: true } : event);
     if (request !== undefined) {
       request.callsInFlight--;

@@ -12,6 +12,7 @@ const HOST = "127.0.0.1";
 
 export class SupervisorLink {
   onBroadcast: (message: BroadcastMessage) => void = () => {};
+  onPrimaryRegion: (region: string) => void = () => {};
   readonly #config: HookConfig;
   readonly #pendingReplies: ((reply: SupervisorMessage) => void)[] = [];
   #socket: Socket | undefined;
@@ -94,6 +95,10 @@ export class SupervisorLink {
   #receive(message: SupervisorMessage): void {
     if (message.kind === "broadcast") {
       this.onBroadcast(message);
+      return;
+    }
+    if (message.kind === "primary_region") {
+      this.onPrimaryRegion(message.region);
       return;
     }
     this.#pendingReplies.shift()?.(message);

@@ -1,6 +1,7 @@
 // The result of findRaces(), which is also the JSON of `kvorum races`, and its text.
 
 import { counted, mustExist } from "@kvorum/base";
+import type { SavedRead } from "@kvorum/preload/recording";
 import { GAPS_SHOWN_MAX } from "../limits.ts";
 import type { Cause } from "../report/diagnose.ts";
 import { formatRows, type TraceRow } from "../report/format-trace.ts";
@@ -66,7 +67,10 @@ export interface RouteRoundTrips {
 }
 
 export interface RaceReport {
-  /** Some pair was checked, the recording is not outdated, and no race was found apart from accepted ones, nor a regression. */
+  /**
+   * Some pair was checked, the recording is not outdated, and no race was found apart from accepted ones, nor a regression.
+   * Without a baseline, `kvorum races` also requires a complete search.
+   */
   readonly ok: boolean;
   readonly findings: readonly Finding[];
   /** Those that were checked. */
@@ -86,6 +90,8 @@ export interface RaceReport {
   /** For each route of a recording, what a failed KV call leaves behind. It does not affect `ok`. */
   readonly failedCalls?: readonly FailedCallResult[];
   readonly routes?: readonly RouteRoundTrips[];
+  /** The consistency levels of a recording's reads. Absent if it does not have them. */
+  readonly readLevels?: readonly SavedRead[] | undefined;
   /** What is worse than in the baseline, apart from races. Absent without a baseline. */
   readonly regressions?: readonly string[];
 }
@@ -172,6 +178,9 @@ export function mergeRaceReports(reports: readonly RaceReport[], accept: readonl
       reads: reports.flatMap(({ reads = [] }) => reads),
       failedCalls: mergeFailedCalls(reports.flatMap(({ failedCalls = [] }) => failedCalls)),
       routes: slowestByRoute(reports.flatMap(({ routes = [] }) => routes)),
+      readLevels: reports.some(({ readLevels }) => readLevels)
+        ? reports.flatMap(({ readLevels = [] }) => readLevels)
+        : undefined,
     }),
   };
 }
@@ -255,6 +264,10 @@ export function gapsOf({ notChecked, writeLines = [] }: RaceReport): readonly st
   ];
 }
 
+export function isCompleteSearch(report: RaceReport): boolean {
+  return report.outOfTimePairs === 0 && gapsOf(report).length === 0;
+}
+
 export function summaryOfRaceReport(report: RaceReport): string {
   const { regressions, ok } = report;
   const count = regressions?.length ? `${counted(regressions.length, "regression")}. ` : "";
@@ -266,8 +279,7 @@ function summaryOfSearch(report: RaceReport): string {
   const { findings, pairs, exhaustivePairs, outOfTimePairs, runs, notChecked, requests, writeLines = [] } = report;
   const further = outOfTimePairs === 0 ? "" : ` ${describeUnfinished(report)}`;
   const outdated = notChecked.some(({ isOutdated }) => isOutdated) ? " The recording is outdated: record again." : "";
-  const isComplete = outOfTimePairs === 0 && gapsOf(report).length === 0;
-  const noRace = isComplete ? "No races" : "Incomplete search: 0 races so far";
+  const noRace = isCompleteSearch(report) ? "No races" : "Incomplete search: 0 races so far";
   if (pairs === 0 && findings.length === 0) {
     return `Nothing was checked.${further}${outdated}`;
   }

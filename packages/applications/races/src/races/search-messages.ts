@@ -10,6 +10,8 @@ export interface SearchRequest {
   readonly seed?: number | undefined;
   readonly timeMs?: number | undefined;
   readonly accept: readonly string[];
+  /** Of a recording, each request is only replayed alone, which gives its round trips. */
+  readonly skipsRaces?: boolean | undefined;
 }
 
 /** The requests and the data that reproduce a race. */
@@ -24,7 +26,7 @@ export interface SearchResult {
 }
 
 /** The checks of single requests, which follow the search of a recording's pairs. */
-export type RequestChecks = Pick<RaceReport, "reads" | "routes" | "failedCalls">;
+export type RequestChecks = Pick<RaceReport, "reads" | "routes" | "readLevels" | "failedCalls">;
 
 /** What a search has done so far. It continues from here after the application has been restarted. */
 export interface Checkpoint {

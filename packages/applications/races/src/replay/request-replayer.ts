@@ -30,6 +30,7 @@ import { roundTripsOf } from "./network-time.ts";
 import { RecordedStates } from "./recorded-states.ts";
 import { Drift, type ResumableSearch } from "./resumable-search.ts";
 import { Secrets } from "./secrets.ts";
+import { weakReadsOf } from "./weak-reads.ts";
 
 export interface ReplayerParts {
   readonly host: Pick<ReplayHost<Context>, "send" | "targetsOf">;
@@ -52,6 +53,7 @@ export type Replayed =
       readonly server: number;
       readonly behavior: Behavior;
       readonly cost: ReturnType<typeof roundTripsOf>;
+      readonly weakReads: ReturnType<typeof weakReadsOf>;
       readonly hasWritten: boolean;
       readonly durationMs: number;
       readonly hasUndeliveredMessage: boolean;
@@ -304,6 +306,7 @@ export class RequestReplayer {
       server: this.#parts.host.targetsOf(request).indexOf(server),
       behavior: behaviorOf(run, 0),
       cost: roundTripsOf(run.steps, run.actors[0] ?? ""),
+      weakReads: weakReadsOf(own),
       hasWritten: locatedCommitsOf(run.steps).length > 0,
       durationMs,
       hasUndeliveredMessage: deliveries.length < messages.length,

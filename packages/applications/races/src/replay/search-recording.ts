@@ -4,9 +4,9 @@ import { CRON_METHOD, type Recording, type SavedRequest } from "@kvorum/preload/
 import { CHECKS_TIME_FRACTION_MIN, FIRST_REPLAYS_TIME_FRACTION_MAX, QUICK_PAIR_MS_MAX } from "../limits.ts";
 import { covers, type Span, spansOf } from "../model/footprint.ts";
 import { checkPairs, type Pair, type PairStart } from "../races/check-pairs.ts";
-import { type NotChecked, OUT_OF_TIME } from "../races/race-report.ts";
+import { mergeRaceReports, type NotChecked, OUT_OF_TIME } from "../races/race-report.ts";
 import type { RunActions } from "../races/run-actions.ts";
-import type { SearchMessage, SearchRequest, SearchResult } from "../races/search-messages.ts";
+import type { RequestChecks, SearchMessage, SearchRequest, SearchResult } from "../races/search-messages.ts";
 import { type Behavior, behaviorOf, isFirstAlone, statusOf } from "./behavior.ts";
 import { checkFailures } from "./check-failures.ts";
 import { checkReads } from "./check-reads.ts";
@@ -34,15 +34,15 @@ const STATUSES_OF_UNKNOWN_ROUTE: readonly unknown[] = [404, 405];
 export async function searchRecording(search: RecordingSearch): Promise<void> {
   const { recording, program, replayer, resumable, tell, timeMs = Number.POSITIVE_INFINITY } = search;
   try {
-    tell({ kind: "result", ...(await searchPairs(search, timeMs)) });
     const requests = recording.requests.filter((request) => request.program === program && !recording.isOnePair);
+    if (search.skipsRaces) {
+      await replayAlone(search, requests);
+      return;
+    }
+    tell({ kind: "result", ...(await searchPairs(search, timeMs)) });
     resumable.beginPhase("checks", Math.max(resumable.budget.remainingMs, timeMs * CHECKS_TIME_FRACTION_MIN));
     await replayer.replayEach(requests);
-    const routes = requests.flatMap((request) => {
-      const first = replayer.firstReplayOf(request);
-      return first.kind === "replayed" ? { route: replayer.nameOf(request), ...first.cost } : [];
-    });
-    tell({ kind: "checks", checks: { routes }, isLast: false });
+    tell({ kind: "checks", checks: measurementsOf(replayer, requests), isLast: false });
     tell({ kind: "checks", checks: { reads: await checkReads(search, requests) }, isLast: false });
     tell({ kind: "checks", checks: { failedCalls: await checkFailures(search, requests) }, isLast: true });
   } catch (error) {
@@ -51,6 +51,31 @@ export async function searchRecording(search: RecordingSearch): Promise<void> {
     }
     tell({ kind: "restart", checkpoint: resumable.checkpoint });
   }
+}
+
+async function replayAlone({ replayer, tell }: RecordingSearch, requests: readonly SavedRequest[]): Promise<void> {
+  await replayer.replayEach(requests);
+  const notChecked = requests.flatMap((request) => {
+    const first = replayer.firstReplayOf(request);
+    return first.kind === "failed" ? { names: [replayer.nameOf(request)], reason: first.reason } : [];
+  });
+  const report = { ...mergeRaceReports([], []), notChecked, requests: requests.length - notChecked.length };
+  tell({ kind: "result", report, cases: [] });
+  tell({ kind: "checks", checks: measurementsOf(replayer, requests), isLast: true });
+}
+
+/** What a baseline compares, from the first replay of each request. */
+function measurementsOf(replayer: RequestReplayer, requests: readonly SavedRequest[]): RequestChecks {
+  const replays = requests.flatMap((request) => {
+    const first = replayer.firstReplayOf(request);
+    return first.kind === "replayed" ? { route: replayer.nameOf(request), ...first } : [];
+  });
+  return {
+    routes: replays.map(({ route, cost }) => ({ route, ...cost })),
+    readLevels: replays.flatMap(({ route, weakReads }) =>
+      weakReads.map((read) => ({ ...read, route, key: replayer.secrets.hideIn(read.key) })),
+    ),
+  };
 }
 
 async function searchPairs(search: RecordingSearch, timeMs: number): Promise<SearchResult> {
@@ -237,7 +262,16 @@ function startOf(
         cause,
         site,
         id,
-        recording: { ...recording, requests, changes, strongReads: [], writeLines: [], warnings: [], isOnePair: true },
+        recording: {
+          ...recording,
+          requests,
+          changes,
+          strongReads: [],
+          readLevels: [],
+          writeLines: [],
+          warnings: [],
+          isOnePair: true,
+        },
       });
     }
   };

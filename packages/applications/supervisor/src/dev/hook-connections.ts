@@ -19,6 +19,8 @@ interface Peer {
   readonly region: string;
   readonly send: (message: SupervisorMessage) => void;
   readonly collector: RequestCollector;
+  /** The last one that it was sent. */
+  primaryRegion?: string;
 }
 
 export class HookConnections {
@@ -41,6 +43,15 @@ export class HookConnections {
     };
   }
 
+  /** The hook counts round trips to that region, which a failover changes. */
+  async #announcePrimaryRegion(peer: Peer): Promise<void> {
+    const { primaryRegion } = await this.#parts.leader.leadership();
+    if (primaryRegion !== peer.primaryRegion && this.#peers.has(peer)) {
+      peer.primaryRegion = primaryRegion;
+      peer.send({ kind: "primary_region", region: primaryRegion });
+    }
+  }
+
   #handle(peer: Peer, message: HookMessage): void {
     const { region, collector } = peer;
     const { databases, relay, recorder, leader, onMessage } = this.#parts;
@@ -50,6 +61,7 @@ export class HookConnections {
         const database = databases.nameOf(region, message.store, message.database);
         recorder?.addDatabase(database, leader.entriesOf(database));
         peer.send({ kind: "opened", database });
+        void this.#announcePrimaryRegion(peer);
         break;
       }
       case "saved_http":
@@ -67,6 +79,7 @@ export class HookConnections {
         break;
       case "request":
         collector.endRequest(message);
+        void this.#announcePrimaryRegion(peer);
         break;
       case "test_started":
         collector.endBackground();

@@ -32,7 +32,7 @@ export const RECORDED_HTTP_BYTES_MAX: number = 32 * 1024 * 1024;
 /** Requests recorded per route, status and set of KV lines: half are the first ones, and half the latest. */
 export const RECORDED_REQUESTS_PER_OPERATION_MAX = 6;
 export const RECORDED_REQUESTS_MAX = 1_000;
-/** Pairs of a route and a line that makes a strong read, and the same for writes: 50 lines for each route of a full profile. */
+/** Pairs of a route and a line that reads, and the same for writes: 50 lines for each route of a full profile. */
 export const RECORDED_LINES_MAX = 10_000;
 
 /** The first parts of keys that are recorded per line that writes. A line with more takes them from its data. */

@@ -28,6 +28,8 @@ interface Group {
   /** The position of the recording when the first call ended. */
   readonly before: string;
   omitted: number;
+  /** One of the omitted reads per line and level, so that the recording has every level. */
+  readonly omittedReads: Map<string, CallEvent>;
   startedAtMs: number;
   endedAtMs: number;
   /** Ends a group that no event will end. */
@@ -76,6 +78,9 @@ export class RequestCollector {
       group.listed.push(this.#check(event));
     } else {
       group.omitted++;
+      if (event.kind === "read" && event.afterOriginId === undefined) {
+        group.omittedReads.set(`${event.frames} ${event.consistency}`, event);
+      }
     }
     if (origin.startedAtMs === null) {
       this.#finishWhenIdle(group);
@@ -149,6 +154,7 @@ export class RequestCollector {
       roundTrips: new RoundTripCounter(),
       lines: new Set<string | undefined>(),
       omitted: 0,
+      omittedReads: new Map<string, CallEvent>(),
       startedAtMs: origin.startedAtMs ?? startedAtMs,
       endedAtMs: startedAtMs,
       lateCalls: [],
@@ -164,7 +170,7 @@ export class RequestCollector {
 
   async #check(event: CallEvent): Promise<CheckedCall> {
     const differsAtLeader =
-      event.kind === "read" && !event.toPrimary ? await this.#parts.leader.differsFrom(event) : null;
+      event.kind === "read" && event.consistency !== "strong" ? await this.#parts.leader.differsFrom(event) : null;
     if (differsAtLeader) {
       // The difference may be a concurrent write of another copy, which the profiler must know to tell which came first.
       await delay(WRITE_REPORT_MS);
@@ -193,7 +199,7 @@ export class RequestCollector {
       const route = profiled?.route ?? (origin.trigger === "http" ? profiler.routeOfPath(origin.name) : origin.name);
       const events = calls.map((call) => call.event).filter(({ afterOriginId }) => afterOriginId === undefined);
       const status = origin.trigger === "cron" ? (event.failed ? 500 : 200) : event.status;
-      recorder?.addCalls(route, events);
+      recorder?.addCalls(route, [...events, ...group.omittedReads.values()]);
       if (http === undefined || status === null) {
         return undefined;
       }

@@ -84,6 +84,7 @@ export class Supervisor implements AsyncDisposable {
         portTablePath: this.#portTablePath(region),
         preloadPath: join(this.#temporaryDirectory, `${region}${PRELOAD_SUFFIX}`),
         runsCron: region === cronRegion,
+        primaryRegion: record.topology.primaryRegion,
         isRecording: this.#options.recorder !== undefined,
       });
       this.copies.push(

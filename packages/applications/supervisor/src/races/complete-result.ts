@@ -16,6 +16,7 @@ import {
   type WriteLine,
 } from "@kvorum/races/reports";
 import { fileOf, SourceFiles } from "../application/source-files.ts";
+import { readLevelsOf, recordedRouteName } from "./read-levels.ts";
 import { findUnsearched } from "./write-lines.ts";
 
 export interface RecordedApplication {
@@ -33,6 +34,10 @@ export function completeResult(job: RecordedApplication, results: readonly Searc
     results.map((result) => result.report),
     request.accept,
   );
+  const readLevels = readLevelsOf(recording, report.readLevels);
+  if (request.skipsRaces) {
+    return { report: { ...report, readLevels, warnings: recording.warnings }, cases: [] };
+  }
   const hasPairs = pairsOf(recording).length > 0;
   const hasWrites = recording.requests.some(({ writes }) => writes.length > 0);
   const idle = hasWrites ? "no recorded request uses the keys of a cron job" : "no recorded request wrote anything";
@@ -42,7 +47,7 @@ export function completeResult(job: RecordedApplication, results: readonly Searc
   const writeLines = withRecordedWrites(job, report.writeLines ?? []);
   const failedCalls = withUnreplayedRoutes(recording, report.failedCalls ?? []);
   const cases = results.flatMap((result) => result.cases);
-  return { report: { requests: 0, ...report, reads, warnings, writeLines, failedCalls }, cases };
+  return { report: { requests: 0, ...report, reads, readLevels, warnings, writeLines, failedCalls }, cases };
 }
 
 /**
@@ -55,16 +60,16 @@ function withRecordedWrites(
 ): readonly WriteLine[] {
   const secrets = new Secrets(recording);
   const source = new SourceFiles(directory);
-  const recorded = recording.writeLines.map((line) => ({ ...line, route: nameOf(line.route, secrets) }));
+  const recorded = recording.writeLines.map((line) => ({ ...line, route: recordedRouteName(line.route, secrets) }));
   const isRecordedIn = (route: string, { site, caller }: WriteLine): boolean =>
     recorded.some(
       (it) =>
-        comparable(it.after === undefined ? it.route : nameOf(it.after, secrets)) === comparable(route) &&
+        comparable(it.after === undefined ? it.route : recordedRouteName(it.after, secrets)) === comparable(route) &&
         (it.site === site || it.code === source.codeAt(site)) &&
         (it.caller?.site === caller || (caller !== undefined && it.caller?.code === source.codeAt(caller))),
     );
   const byRoute = Map.groupBy(recorded, ({ route, after }) => {
-    const cause = after === undefined ? route : nameOf(after, secrets);
+    const cause = after === undefined ? route : recordedRouteName(after, secrets);
     return OUTSIDE_REQUESTS.test(cause) ? null : comparable(cause);
   });
   const unsearched = [...byRoute].flatMap(([route, lines]) => {
@@ -102,14 +107,9 @@ function withUnreplayedRoutes(recording: Recording, results: readonly FailedCall
     ...recording.requests.map(({ route }) => route),
     ...recording.writeLines.map((it) => it.after ?? it.route),
   ];
-  const recorded = new Set(routes.map((route) => nameOf(route, secrets)));
+  const recorded = new Set(routes.map((route) => recordedRouteName(route, secrets)));
   const others = [...recorded].filter((route) => !known.has(comparable(route)) && !recording.isOnePair);
   return [...results, ...others.map((route) => notCheckedFailedCalls(route, "it was not replayed"))];
-}
-
-/** A recorded route as the search names it. */
-function nameOf(route: string, secrets: Secrets): string {
-  return route.startsWith("queue ") ? "queue" : secrets.hideIn(route);
 }
 
 /** A line that was also used outside the replay, as for a WebSocket message, cannot be called safe. */
@@ -121,7 +121,7 @@ function withUnreplayedReads(
   const secrets = new Secrets(recording);
   const replayed = new Set(reads.flatMap(({ site, routes }) => routes.map((route) => `${site} ${comparable(route)}`)));
   const gaps = recording.strongReads.flatMap(({ site, route: recorded }) => {
-    const route = nameOf(recorded, secrets);
+    const route = recordedRouteName(recorded, secrets);
     const ofRequest = isReadOnly ? "no recorded write to its keys" : `the replay of ${route} did not reach this line`;
     const reason = recording.requests.some((it) => it.route === recorded)
       ? ofRequest

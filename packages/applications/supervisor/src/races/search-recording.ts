@@ -46,7 +46,8 @@ const WATCHER_FAILURE = /Process failed\. Restarting on file change|^Failed runn
 
 /** @throws KvorumError invalid_argument — the application does not start, or ends */
 export async function searchRecording(job: RecordingJob): Promise<SearchResult> {
-  const programs = new Set(pairsOf(job.recording).map(([{ program }]) => program));
+  const requests = job.request.skipsRaces ? job.recording.requests : pairsOf(job.recording).map(([first]) => first);
+  const programs = new Set(requests.map(({ program }) => program));
   return completeResult(job, programs.size === 0 ? [] : await searchPrograms(job, programs));
 }
 

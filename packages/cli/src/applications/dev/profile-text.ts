@@ -12,11 +12,16 @@ export function formatRequest(request: ProfiledRequest, paint: Paint): string {
     calls.map(({ outcome }) => outcome).filter((code) => code !== "ok" && code !== "check_failed"),
   );
   const trips = counted(roundTrips, roundTrips > 1 ? "sequential round trip" : "round trip");
+  const answeredReads = calls.filter(({ consistency, servedBy }) => consistency !== null && servedBy !== null);
+  const sources = [...Map.groupBy(answeredReads, ({ servedBy }) => servedBy)].map(
+    ([datacenter, { length }]) => `${counted(length, "read")} from ${datacenter}`,
+  );
   const parts = [
     paint.strong(name),
     failed ? paint.bad("error") : status,
     `${formatMs(durationMs)} (KV ${formatMs(kvMs)})`,
-    roundTrips === 0 ? "served by the nearest replica" : `${trips} to ${primaryRegion}`,
+    roundTrips > 0 && `${trips} to ${primaryRegion}`,
+    sources.join(", "),
     calls.some(({ hasReconnected }) => hasReconnected) && "includes reconnecting after an idle period",
     staleReads > 0 && paint.warning(counted(staleReads, "stale read")),
     ...[...errors].map(paint.bad),

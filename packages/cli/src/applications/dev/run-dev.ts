@@ -32,6 +32,7 @@ import { type Lags, withLags } from "../../input/lag-option.ts";
 import { ACTIONS_PATH, type BaselineOptions, loadBaseline, searchProject } from "../races/report-races.ts";
 import { ConsoleRaces } from "./console-races.ts";
 import { claimCopyPorts } from "./copy-ports.ts";
+import { gateWithoutRaces } from "./gate-without-races.ts";
 import { DATA_DIRECTORY_DEFAULT, FIRST_PORT_DEFAULT } from "./limits.ts";
 import { startManagedCluster } from "./managed-cluster.ts";
 import { formatSummary, roundTripViolations } from "./profile-text.ts";
@@ -50,6 +51,7 @@ export interface DevOptions extends OutputOptions, BaselineOptions {
   readonly console: boolean;
   readonly open?: boolean;
   readonly record: boolean;
+  /** False only with --no-races. */
   readonly races?: boolean;
 }
 
@@ -78,7 +80,8 @@ export async function runDev(run: DevRun): Promise<number> {
   const named = options.cluster === undefined ? undefined : mustFindCluster(directory, options.cluster);
   const topology = named?.topology ?? withLags(loadTopologyOption(context, options.topology), options.lag);
   // Copies of a test suite would run at once on one database.
-  const regions = selectRegions(topology, options.region ?? (options.races ? [topology.primaryRegion] : undefined));
+  const isSuite = options.races || options.baseline !== undefined;
+  const regions = selectRegions(topology, options.region ?? (isSuite ? [topology.primaryRegion] : undefined));
   const baseline = loadBaseline(directory, options);
   if (out !== undefined) {
     requireOutputDirectory(resolve(directory, out));
@@ -142,9 +145,9 @@ export async function runDev(run: DevRun): Promise<number> {
   }
   const hasPassed = await reportProfile(run, terminal, profiler.snapshot(), secrets);
   const recording = options.record ? await recorder?.snapshot() : undefined;
-  const isRaceFree =
+  const isRecordingGood =
     recording === undefined || (await finishRecording(run, terminal, { recording, baseline, exitCode }));
-  return exitCode || (hasPassed && isRaceFree ? 0 : 1);
+  return exitCode || (hasPassed && isRecordingGood ? 0 : 1);
 }
 
 function warnOfFileWatchers(record: ClusterRecord, directory: string, terminal: Terminal): void {
@@ -193,41 +196,61 @@ async function startOwnCluster(
   return own.record;
 }
 
-/** @returns whether --races passed */
+/** @returns whether --races or --baseline passed; without them, whether it was saved */
 async function finishRecording(
-  { context, options, interruption }: DevRun,
+  run: DevRun,
   terminal: Terminal,
   { recording, baseline, exitCode }: { recording: Recording; baseline: Baseline | undefined; exitCode: number },
 ): Promise<boolean> {
-  await writeRecording(context.directory, recording).catch((error) =>
-    terminal.note(`the recording was not saved: ${KvorumError.from(error).message}`),
+  const { context, options } = run;
+  const isSaved = await writeRecording(context.directory, recording).then(
+    () => true,
+    (error) => {
+      terminal.note(
+        `the recording was not saved: ${KvorumError.from(error).message}. To run without one, add --no-record`,
+      );
+      return false;
+    },
   );
   if (options.updateBaseline && exitCode !== 0) {
     terminal.note(`${options.baseline} was not written, because the command failed`);
     return false;
   }
-  if (options.races) {
-    // If Ctrl-C ended the command, the next one ends this process.
-    const { signal } = interruption.signal.aborted ? new AbortController() : interruption;
-    // `kvorum races` must be able to use the same baseline.
-    const path = resolve(context.directory, ACTIONS_PATH);
-    const actions = options.baseline !== undefined && existsSync(path) ? path : undefined;
-    try {
-      const result = await searchProject(context, { recording, actions, baseline, options, signal }).finally(
-        context.progress.clear,
-      );
-      terminal.out.write(`\n${result.text}`);
-      return result.exitCode === 0;
-    } catch (error) {
-      signal.throwIfAborted();
-      reportError(context, { json: false, error: KvorumError.from(error) });
-      return false;
-    }
+  if (options.races || options.baseline !== undefined) {
+    // These use the recording in memory.
+    return await checkRecording(run, terminal, recording, baseline);
   }
-  if (recording.requests.length > 0) {
+  if (isSaved && recording.requests.length > 0) {
     terminal.out.write("\nTo search these requests for races, and to see which reads can be eventual: kvorum races\n");
   }
-  return true;
+  return isSaved;
+}
+
+async function checkRecording(
+  { context, options, interruption }: DevRun,
+  terminal: Terminal,
+  recording: Recording,
+  baseline: Baseline | undefined,
+): Promise<boolean> {
+  // If Ctrl-C ended the command, the next one ends this process.
+  const { signal } = interruption.signal.aborted ? new AbortController() : interruption;
+  const { baseline: file, updateBaseline: isUpdate = false } = options;
+  // `kvorum races` must be able to use the same baseline.
+  const path = resolve(context.directory, ACTIONS_PATH);
+  const actions = file !== undefined && existsSync(path) ? path : undefined;
+  try {
+    const checking =
+      file !== undefined && !options.races
+        ? gateWithoutRaces(context, { recording, file, baseline, isUpdate, signal })
+        : searchProject(context, { recording, actions, baseline, options, signal });
+    const result = await checking.finally(context.progress.clear);
+    terminal.out.write(`\n${result.text}`);
+    return result.exitCode === 0;
+  } catch (error) {
+    signal.throwIfAborted();
+    reportError(context, { json: false, error: KvorumError.from(error) });
+    return false;
+  }
 }
 
 function selectRegions(topology: Topology, names: readonly string[] | undefined): readonly string[] {

@@ -6,6 +6,7 @@ import { counted, KvorumError } from "@kvorum/base";
 import type { Recording } from "@kvorum/preload/recording";
 import {
   formatRaceReportWith,
+  isCompleteSearch,
   isPassing,
   mergeRaceReports,
   type RaceProgress,
@@ -19,15 +20,17 @@ import {
   type Baseline,
   baselineOf,
   compareWithBaseline,
-  formatBaseline,
   RACES_TIME_MS_DEFAULT,
   RECORDING_PATH,
   readBaseline,
+  readLevelsOf,
   readRecording,
   regressionTestsOf,
+  requireReadLevels,
   searchFile,
   searchRecording,
   type Timeouts,
+  writeBaseline,
 } from "@kvorum/supervisor/races";
 import type { CliContext } from "../../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../../frame/run-command.ts";
@@ -69,6 +72,9 @@ export interface ProjectSearch {
 
 export const ACTIONS_PATH = "races.ts";
 
+const INCOMPLETE =
+  "an incomplete search fails. To accept what it cannot reach, use a baseline: --baseline FILE --update-baseline";
+
 export async function reportRaces(
   context: CliContext,
   path: string | undefined,
@@ -109,6 +115,9 @@ export function loadBaseline(directory: string, { baseline, updateBaseline }: Ba
 export async function searchProject(context: CliContext, search: ProjectSearch): Promise<CommandReport> {
   const { directory } = context;
   const { recording, actions, baseline, options, signal, timeouts } = search;
+  if (options.baseline !== undefined && recording !== undefined) {
+    requireReadLevels(recording);
+  }
   const { runs = baseline?.schedulesPerPair, seed = baseline?.seed, time, runtime } = options;
   // An update shows every race, since it accepts them all.
   const accept = [...(options.accept ?? []), ...((!options.updateBaseline && baseline?.accepted) || [])];
@@ -122,10 +131,18 @@ export async function searchProject(context: CliContext, search: ProjectSearch):
   const replayed = isSkipped ? undefined : await searchRecording({ ...job, recording });
   const fileJob = { ...job, request, runtime, timeouts, onProgress: context.stderr.isTty ? onProgress : () => {} };
   const listed = actions === undefined ? undefined : await searchFile(actions, fileJob);
-  const merged = mergeRaceReports(
+  const found = mergeRaceReports(
     [replayed, listed].flatMap((result) => result?.report ?? []),
     accept,
   );
+  // A baseline lists the writes that the search may leave out.
+  const isIncomplete = found.ok && options.baseline === undefined && !isCompleteSearch(found);
+  const merged = {
+    ...found,
+    ok: found.ok && !isIncomplete,
+    warnings: [...found.warnings, ...(isIncomplete ? [INCOMPLETE] : [])],
+    readLevels: found.readLevels ?? (recording && readLevelsOf(recording)),
+  };
   const report = baseline && !options.updateBaseline ? compareWithBaseline(merged, baseline, directory) : merged;
   const written = await writeResult(directory, { report, cases: replayed?.cases ?? [] }, options, listed?.runtime);
   return options.updateBaseline && options.baseline !== undefined
@@ -141,9 +158,7 @@ async function updateBaseline(
   if (!isPassing([], report.pairs, report.notChecked)) {
     return { ...written, text: `${written.text}${file} was not written.\n` };
   }
-  const baseline = baselineOf(report, request, directory);
-  await mkdir(dirname(resolve(directory, file)), { recursive: true });
-  await writeOutputFile(resolve(directory, file), formatBaseline(baseline));
+  await writeBaseline(directory, file, baselineOf(report, request, directory));
   const races = counted(report.findings.filter(({ kind }) => kind === "race").length, "race");
   return { ...written, text: `${written.text}Wrote ${file}, which accepts ${races}. Commit it.\n`, exitCode: 0 };
 }

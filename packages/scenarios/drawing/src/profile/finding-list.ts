@@ -9,7 +9,6 @@ const TITLES: Readonly<Record<FindingKind, string>> = {
   sequential_reads: "Sequential reads",
   sequential_writes: "Sequential writes",
   repeated_read: "Repeated read",
-  independent_reads: "Independent reads",
   separate_writes: "Separate writes",
   list_batches: "List in batches",
   unlimited_list: "List without a limit",
