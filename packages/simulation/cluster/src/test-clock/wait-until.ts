@@ -12,14 +12,11 @@ interface Subject {
 
 type Answer = boolean | PromiseLike<boolean>;
 
+/** An evaluation of the condition that was not plainly false. */
 interface Check {
   readonly answer: Answer;
-  /** Counters from when it began. */
-  readonly before: {
-    readonly actions: number | undefined;
-    readonly applied: number;
-    readonly timers: number | undefined;
-  };
+  /** Call it once the answer is known. @returns a function that tells whether the answer may have changed */
+  readonly watchChanges: () => () => boolean;
 }
 
 /**
@@ -27,18 +24,11 @@ interface Check {
  * @throws whatever `isDone` throws
  */
 export async function waitUntil(isDone: () => Answer, withinMs: number, subject: Subject): Promise<boolean> {
-  const { cluster, testTime } = subject;
-  const time = testTime ?? cluster.time;
+  const time = timeOf(subject);
   const startMs = time.clock.now();
   const findLeftMs = (): number => startMs + withinMs - time.clock.now();
   for (;;) {
-    // The first answer that is not plainly false ends the polling.
-    let check = undefined as Check | undefined;
-    const isAnswered = (): boolean => {
-      check ??= startCheck(isDone, subject);
-      return check !== undefined;
-    };
-    await time.until(isAnswered, findLeftMs());
+    const check = await pollForCheck(isDone, findLeftMs(), subject);
     const isLast = findLeftMs() <= 0;
     if (await check?.answer) {
       return true;
@@ -47,30 +37,53 @@ export async function waitUntil(isDone: () => Answer, withinMs: number, subject:
       return false;
     }
     const intervalMs = Math.max(LOOK_INTERVAL_MS, Math.round((time.clock.now() - startMs) * ASYNC_LOOK_SHARE));
-    await time.until(watchChanges(check.before, subject), Math.min(intervalMs, findLeftMs()));
+    await time.until(check.watchChanges(), Math.min(intervalMs, findLeftMs()));
   }
+}
+
+/** Undefined if the condition is plainly false until `withinMs` has passed. */
+async function pollForCheck(isDone: () => Answer, withinMs: number, subject: Subject): Promise<Check | undefined> {
+  let check: Check | undefined;
+  const hasCheck = (): boolean => {
+    check ??= startCheck(isDone, subject);
+    return check !== undefined;
+  };
+  await timeOf(subject).until(hasCheck, withinMs);
+  return check;
 }
 
 /** Undefined if the condition is plainly false. */
 function startCheck(isDone: () => Answer, { cluster, testTime }: Subject): Check | undefined {
-  const actions = testTime?.detector.actions;
-  let answer: Answer;
-  try {
-    answer = isDone();
-  } catch (error) {
-    // It must not reach the simulation, which is polling.
-    answer = Promise.reject(error);
+  const hasMadeCall = watchCounter(() => testTime?.detector.actions);
+  const answer = evaluate(isDone);
+  if (!answer) {
+    return undefined;
   }
-  return answer
-    ? { answer, before: { actions, applied: countApplied(cluster), timers: testTime?.clock.timersFired } }
-    : undefined;
+  const hasAppliedWrite = watchCounter(() => countApplied(cluster));
+  const hasTimerFired = watchCounter(() => testTime?.clock.timersFired);
+  // A timer counts only for a condition that made no KV call. Otherwise every tick of an interval would cost one.
+  const watchChanges: Check["watchChanges"] = () =>
+    hasMadeCall() ? hasAppliedWrite : () => hasTimerFired() || hasAppliedWrite();
+  return { answer, watchChanges };
 }
 
-/** A timer counts only for a condition that made no KV call. Otherwise every tick of an interval would cost one. */
-function watchChanges(before: Check["before"], { cluster, testTime }: Subject): () => boolean {
-  const followsTimers = testTime?.detector.actions === before.actions;
-  return () =>
-    (followsTimers && testTime?.clock.timersFired !== before.timers) || countApplied(cluster) !== before.applied;
+/** An exception must not reach the simulation, which is polling. */
+function evaluate(isDone: () => Answer): Answer {
+  try {
+    return isDone();
+  } catch (error) {
+    return Promise.reject(error);
+  }
+}
+
+/** @returns a function that tells whether the counter has changed since now */
+function watchCounter(read: () => number | undefined): () => boolean {
+  const before = read();
+  return () => read() !== before;
+}
+
+function timeOf({ cluster, testTime }: Subject): TestTime | SimCluster["time"] {
+  return testTime ?? cluster.time;
 }
 
 function countApplied({ replicas }: SimCluster): number {

@@ -9,11 +9,14 @@ export class VirtualClock implements Clock {
   readonly timeline = new VirtualTimeline();
   /** The wall time at which the monotonic clock showed zero. Raising it moves every wall clock of the simulation. */
   wallOriginMs: number = VIRTUAL_WALL_START_AT_MS;
-  readonly #settles: "always" | "when_told";
+  readonly #drainsAfterEachCallback: boolean;
 
-  /** `when_told`: callbacks that settle a promise must call `timeline.promiseSettled`, which makes all others cheap. */
-  constructor({ settles }: { readonly settles: "always" | "when_told" } = { settles: "always" }) {
-    this.#settles = settles;
+  /**
+   * @param drainsAfterEachCallback whether promise reactions run after every callback. If false, a callback that settles a promise must
+   * call `timeline.promiseSettled()`, and all others are cheaper
+   */
+  constructor({ drainsAfterEachCallback = true }: { readonly drainsAfterEachCallback?: boolean } = {}) {
+    this.#drainsAfterEachCallback = drainsAfterEachCallback;
   }
 
   now(): InstantMs {
@@ -25,14 +28,14 @@ export class VirtualClock implements Clock {
   }
 
   callAt(at: InstantMs, callback: () => void): CancelTimer {
-    const event = this.timeline.schedule(at, this.#settles === "always" ? () => this.#run(callback) : callback);
+    const event = this.timeline.schedule(at, this.#withDrain(callback));
     return () => {
       event.callback = null;
     };
   }
 
   callSoon(callback: () => void): void {
-    this.timeline.schedule(this.timeline.nowMs, this.#settles === "always" ? () => this.#run(callback) : callback);
+    this.timeline.schedule(this.timeline.nowMs, this.#withDrain(callback));
   }
 
   /**
@@ -52,8 +55,13 @@ export class VirtualClock implements Clock {
     await this.timeline.runUntil(this.timeline.nowMs + durationMs);
   }
 
-  #run(callback: () => void): void {
-    callback();
-    this.timeline.promiseSettled();
+  #withDrain(callback: () => void): () => void {
+    if (!this.#drainsAfterEachCallback) {
+      return callback;
+    }
+    return () => {
+      callback();
+      this.timeline.promiseSettled();
+    };
   }
 }
