@@ -106,7 +106,10 @@ test("closeGracefully: a given deadline abandons calls too, and so does close()"
   const closed = [late.kv.closeGracefully({ timeoutMs: 1_000 }), interrupted.kv.closeGracefully()];
   interrupted.kv.close();
   await vi.advanceTimersByTimeAsync(1_000);
-  await expect(closed[0]).rejects.toMatchObject({ code: "deadline_exceeded" });
+  await expect(closed[0]).rejects.toMatchObject({
+    code: "deadline_exceeded",
+    message: expect.stringMatching(/1 call in flight$/),
+  });
   await expect(closed[1]).rejects.toMatchObject({ code: "closed" });
   await vi.advanceTimersByTimeAsync(2_000);
   expect(await writes).toMatchObject([{ status: "rejected" }, { status: "rejected" }]);
@@ -124,29 +127,36 @@ test.each(["close", "closeAfterCalls"] as const)("%s: abandons a running job at 
 });
 
 test.each(["client", "session"])(
-  "closeGracefully: handlers of the %s that await it continue at the deadline and are acknowledged, while other callers wait",
+  "closeGracefully: a handler of the %s that awaits it gets an error at the deadline, which names that cause",
   async (owner) => {
     const { kv, other, close } = openSlowKv();
-    const continuedAtMs: number[] = [];
-    await other.atomic().enqueue(100).enqueue(1_000).enqueue(2_000).commit();
-    const startMs = Date.now();
-    void (owner === "client" ? kv : kv.session()).listenQueue(async (delayMs: number) => {
-      await pause(delayMs, new AbortController().signal);
-      await kv.closeGracefully();
-      continuedAtMs.push(Date.now() - startMs);
-      await kv.closeGracefully();
-      await kv.set(["done", delayMs], true);
+    const result = Promise.withResolvers<unknown>();
+    await other.enqueue("stop");
+    void (owner === "client" ? kv : kv.session()).listenQueue(async () => {
+      result.resolve(await kv.closeGracefully().catch((error) => error));
     });
-    await vi.advanceTimersByTimeAsync(500);
-    const closed = kv.closeGracefully().then(() => continuedAtMs.length);
-    await vi.advanceTimersByTimeAsync(6_000);
-    expect(continuedAtMs).toEqual([5_200, 5_200, 5_200]);
-    expect(await closed).toBe(3);
-    expect(close).toHaveBeenCalledOnce();
-    expect(await Array.fromAsync(other.list({ prefix: ["done"] }))).toHaveLength(3);
-    expect(await messagesLeftFor(other)).toEqual([]);
+    await vi.advanceTimersByTimeAsync(5_000);
+    expect(close).not.toHaveBeenCalled();
+    await vi.advanceTimersByTimeAsync(200);
+    expect(await result.promise).toMatchObject({
+      code: "deadline_exceeded",
+      message: expect.stringContaining("handler that awaits closeGracefully() waits for itself"),
+    });
+    expect(await messagesLeftFor(other)).toEqual(["stop"]);
   },
 );
+
+test("closeGracefully: does not resolve while the handler that has called it with then() still runs", async () => {
+  const { kv, other } = openSlowKv();
+  const result = Promise.withResolvers<unknown>();
+  await other.enqueue("long");
+  void kv.listenQueue(async () => {
+    kv.closeGracefully({ timeoutMs: 2_000 }).then(result.resolve, result.resolve);
+    await pause(3_000, new AbortController().signal);
+  });
+  await vi.advanceTimersByTimeAsync(2_500);
+  expect(await result.promise).toMatchObject({ code: "deadline_exceeded" });
+});
 
 test.each([
   { jobsMs: [2_000], result: "resolved after 1" },
@@ -174,27 +184,6 @@ test.each([
   });
   await vi.advanceTimersByTimeAsync(6_000);
   await vi.waitFor(() => expect(seen).toBe(result));
-});
-
-test("closeGracefully: a stuck handler that calls it without await does not move the deadline", async () => {
-  const { kv, other } = openSlowKv();
-  await other.enqueue("stuck");
-  void kv.listenQueue(() => new Promise(() => void kv.closeGracefully()));
-  await vi.advanceTimersByTimeAsync(500);
-  const closed = kv.closeGracefully().catch(({ code }) => code);
-  await vi.advanceTimersByTimeAsync(5_000);
-  expect(await closed).toBe("deadline_exceeded");
-});
-
-test("closeGracefully: a handler that never ends after it has awaited the close is abandoned, and delivered again", async () => {
-  const { kv, other } = openSlowKv();
-  await other.enqueue("stuck");
-  void kv.listenQueue(() => kv.closeGracefully().then(() => new Promise(() => undefined)));
-  await vi.advanceTimersByTimeAsync(500);
-  const closed = kv.closeGracefully().catch(({ code }) => code);
-  await vi.advanceTimersByTimeAsync(10_000);
-  expect(await closed).toBe("deadline_exceeded");
-  expect(await messagesLeftFor(other)).toEqual(["stuck"]);
 });
 
 test.each(["returns without awaiting it", "has left a timer to call it", "belongs to another client"])(

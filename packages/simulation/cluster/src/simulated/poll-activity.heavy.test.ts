@@ -42,27 +42,21 @@ test("virtual time: advances until a watched key expires", async () => {
   expect((await reader.read()).value).toMatchObject([{ value: null }]);
 });
 
-test("virtual time: advances to the deadline of a close once every running handler awaits it", async () => {
+test("virtual time: a handler that awaits its own close gets the error when the clock reaches the deadline", async () => {
   await using cluster = await createCluster("local");
-  const [kv, other] = [cluster.client("local"), cluster.client("local")];
-  await kv.atomic().enqueue("stop").enqueue("work").commit();
-  const [closed, working] = [Promise.withResolvers<void>(), Promise.withResolvers<number>()];
-  void kv.listenQueue(async (message) => {
-    if (message === "work") {
-      working.resolve(await driftMs(cluster));
-    } else {
-      await setImmediate();
-      await kv.closeGracefully();
-      await kv.set(["stopped"], true);
-      closed.resolve(kv.closeGracefully());
-    }
+  const kv = cluster.client("local");
+  await kv.enqueue("stop");
+  const started = Promise.withResolvers<void>();
+  const errors: unknown[] = [];
+  void kv.listenQueue(async () => {
+    started.resolve();
+    await kv.closeGracefully().catch(({ code }) => errors.push(code));
   });
-  expect(await working.promise).toBe(0);
-  const startMs = cluster.nowMs;
-  await closed.promise;
-  await kv.closeGracefully();
-  expect(Math.round((cluster.nowMs - startMs) / 1_000)).toBe(5);
-  expect((await other.get(["stopped"])).value).toBe(true);
+  await started.promise;
+  await cluster.advance(4_900);
+  expect(errors).toEqual([]);
+  await cluster.advance(200);
+  expect(errors).toEqual(["deadline_exceeded"]);
 });
 
 test("virtual time: stands still during the I/O of a handler that reacts to a close without awaiting it", async () => {
