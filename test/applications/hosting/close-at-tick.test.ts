@@ -1,4 +1,5 @@
-// The work that a tick has begun settles at a close, and does not fail the test. An unhandled rejection would end these programs without a result.
+// A close cancels the timers and fails the calls of the last tick, and nothing of it remains. An unhandled rejection would end these
+// programs without a result.
 import { expect, test } from "vitest";
 import { Project, RUNTIMES } from "./project.ts";
 import { runTest } from "./run-test.ts";
@@ -6,65 +7,67 @@ import { runTest } from "./run-test.ts";
 const ADVANCE = "await remote.advance(60_000)";
 const CLOSED = "await new Promise((resolve) => setImmediate(resolve))";
 
-/** The setup, the tick's step between its two writes, the end of the test, and the steps that the tick completes. */
+const SET = 'await kv.set(["a"], 1)';
+
+/** The cluster's options, the tick's work, and the end of the test. */
 const CASES = {
-  "close()": ["", "", `${ADVANCE}; await remote.close()`, 3],
-  "two closes at once": ["", "", `${ADVANCE}; await Promise.all([remote.close(), remote.close()])`, 3],
-  "a close after a call of the test": ["", "", `${ADVANCE}; await kv.get(["a"]); await remote.close()`, 3],
-  "a tick during a call of the test": ["", "", 'await remote.advance(59_990); await kv.get(["a"])', 3],
-  "a chain with a file": ["", "await files.readFile(import.meta.filename)", ADVANCE, 3],
-  "a chain with a fetch": ['const url = await serve(() => "rate")', "await text(url)", ADVANCE, 3],
-  "a chain with a sleep": ["", "await sleep(1)", ADVANCE, 3],
-  "a chain with a longer sleep": ["", "await sleep(500)", ADVANCE, 3],
-  "a chain with a sleep that outlasts the close": ["", "await sleep(2_000)", ADVANCE, 2],
-  "a chain that cleans up": [
-    "",
-    'try { for (;;) await kv.get(["a"]); } finally { await kv.delete(["a"]); }',
-    ADVANCE,
-    2,
-  ],
-  "a chain that wraps its error": [
-    "",
-    'for (;;) await kv.get(["a"]).catch((cause) => { throw new Error("job", { cause }); })',
-    ADVANCE,
-    2,
-  ],
-  "a chain with a fetch that never ends": [
-    "globalThis.fetch = () => new Promise(() => {})",
-    'await fetch("/")',
-    ADVANCE,
-    2,
-  ],
-  "an endless chain": ["", 'for (;;) await kv.get(["a"])', ADVANCE, 2],
-  "a partition": ['remote.partition("asia-southeast1")', "", ADVANCE, 1],
-  "a handle that is closed first": ["", "", `${ADVANCE}; kv.close()`, 2],
-  "a routing that is disposed first": ["", "", `${ADVANCE}; routing[Symbol.dispose]()`, 2],
+  "await using": ["", SET, ADVANCE],
+  "close()": ["", SET, `${ADVANCE}; await remote.close()`],
+  "two closes at once": ["", SET, `${ADVANCE}; await Promise.all([remote.close(), remote.close()])`],
+  "a tick during a call of the test": ["", SET, 'await remote.advance(59_990); await kv.get(["a"])'],
+  "a tick that cleans up": ["", `try { ${SET}; } finally { await kv.delete(["a"]); }`, ADVANCE],
+  "a tick that cleans up a file": ["", `try { ${SET}; } finally { await files.stat("."); }`, ADVANCE],
+  "a tick that wraps its error": ["", `${SET}.catch((cause) => { throw new Error("job", { cause }); })`, ADVANCE],
+  "a partition": ["", `remote.partition("asia-southeast1"); ${SET}`, ADVANCE],
+  "a handle that is closed first": ["", SET, `${ADVANCE}; kv.close()`],
+  "a routing that is disposed first": ["", SET, `${ADVANCE}; routing[Symbol.dispose]()`],
+  "a cluster on real time": ['time: "real"', SET, "void tick()"],
 } as const;
 
-test.for(RUNTIMES.flatMap((runtime) => Object.entries(CASES).map((it) => [runtime, ...it] as const)))(
-  "%s: the last tick does not fail the test: %s",
-  async ([runtime, , [setup, between, end, steps]]) => {
-    const program = `let result = 0;
+test.for(RUNTIMES)("%s: the last tick's call fails, and does not fail the test", async (runtime) => {
+  const cases = Object.entries(CASES).map(
+    ([name, [options, work, end]]) => `{
       const ended = Promise.withResolvers();
       {
-        await using remote = await createCluster("deploy");
-        ${setup};
+        await using remote = await createCluster("deploy", { ${options} });
         const routing = routeOpenKv(remote, { region: "asia-southeast1", virtualTime: true }), kv = await Deno.openKv();
-        setInterval(async () => {
-          try {
-            result++; await kv.set(["a"], 1);
-            result++; ${between}; await kv.set(["a"], 2);
-            result++;
-          } finally { ended.resolve(); }
-        }, 60_000);
+        const tick = async () => {
+          try { ${work}; ended.resolve("finished"); } catch (error) { ended.resolve("failed"); throw error; }
+        };
+        setInterval(tick, 60_000);
         ${end};
       }
-      ${setup.includes("new Promise(() => {})") ? "" : "await ended.promise;"}
-      ${CLOSED}`;
-    const { result } = await runTest(runtime, program, 'import files from "node:fs/promises";');
-    expect(result).toBe(steps);
-  },
-);
+      result["${name}"] = await ended.promise;
+      ${CLOSED};
+    }`,
+  );
+  const program = `const result = {}; ${cases.join("")}`;
+  const { result } = await runTest(runtime, program, 'import files from "node:fs/promises";');
+  expect(result).toEqual(Object.fromEntries(Object.keys(CASES).map((name) => [name, "failed"])));
+});
+
+test.for(RUNTIMES)("%s: a client that `using` closes just before its cluster fails no test", async (runtime) => {
+  const program = `const result = [];
+    {
+      await using remote = await createCluster("local");
+      routeOpenKv(remote, { virtualTime: true });
+      using kv = remote.client("local");
+      setInterval(() => kv.set(["a"], 1).finally(() => result.push("ended")), 60_000);
+      ${ADVANCE};
+    }
+    ${CLOSED}`;
+  expect((await runTest(runtime, program)).result).toEqual(["ended"]);
+});
+
+test.for(RUNTIMES)("%s: a tick finishes if the test advances a little further", async (runtime) => {
+  const program = `routeOpenKv(cluster, { virtualTime: true });
+    const kv = await Deno.openKv();
+    let result;
+    setInterval(async () => (result = (${SET}).ok), 60_000);
+    await cluster.advance(61_000);
+    await cluster.close()`;
+  expect((await runTest(runtime, program)).result).toBe(true);
+});
 
 test.for(RUNTIMES)(
   "%s: a teardown gets the error of the last tick, and other rejections are still reported",
@@ -95,84 +98,73 @@ test.for(RUNTIMES)("%s: a close hides neither the last tick's own error nor a la
     process.on("unhandledRejection", (error) => result.push(error.code ?? error.name));
     routeOpenKv(cluster, { virtualTime: true });
     const kv = await Deno.openKv();
-    setInterval(async () => { await kv.set(["a"], 1); await files.readFile("missing"); }, 1_000);
+    setInterval(() => kv.set(["a"], 1).catch(() => { throw new RangeError(); }), 1_000);
     await cluster.advance(1_000);
     await cluster.close();
     void (async () => await kv.get(["a"]))(); ${CLOSED}`;
-  const { result } = await runTest(runtime, program, 'import files from "node:fs/promises";');
-  expect(result).toEqual(["ENOENT", "cluster_not_found"]);
+  expect((await runTest(runtime, program)).result).toEqual(["RangeError", "cluster_not_found"]);
 });
 
 test.for(RUNTIMES)("%s: timers work at once after a close that is not awaited", async (runtime) => {
   const program = `routeOpenKv(cluster, { virtualTime: true });
     const kv = await Deno.openKv(), result = [];
     let tick;
-    setInterval(() => (tick = kv.set(["a"], 1).then(() => sleep(10)).then(() => "tick")), 1_000);
+    setInterval(() => (tick = kv.set(["a"], 1).catch(({ name }) => name)), 1_000);
     await cluster.advance(1_000);
     const closed = cluster.close();
     globalThis.fetch = async () => new Response("the next test's stub");
     await sleep(10);
     await closed;
     result.push(await tick, await text("data:,real"))`;
-  expect((await runTest(runtime, program)).result).toEqual(["tick", "the next test's stub"]);
+  expect((await runTest(runtime, program)).result).toEqual(["BadResource", "the next test's stub"]);
 });
 
-test.for(
-  RUNTIMES.flatMap(
-    (runtime) =>
-      [
-        [runtime, 500, true],
-        [runtime, 2_000, false],
-      ] as const,
-  ),
-)(
-  "%s: a last tick that sleeps %i ms does not write to the next test's cluster; it ends within the close: %s",
-  async ([runtime, sleepMs, ends]) => {
-    const program = `routeOpenKv(cluster, { virtualTime: true });
-    const kv = await Deno.openKv(), realSleep = (await import("node:timers/promises")).setTimeout;
-    let hasEnded = false;
-    setInterval(async () => {
-      try { await kv.set(["a"], 1); await sleep(${sleepMs}); await kv.set(["a"], 2); } finally { hasEnded = true; }
-    }, 1_000);
+test.for(RUNTIMES)(
+  "%s: a poller that catches its error has the cluster's date and the stub, and does not reach the next test",
+  async (runtime) => {
+    const program = `const result = [], url = await serve((path) => void result.push("real " + path));
     const next = await createCluster("local");
-    await cluster.advance(1_000);
-    await cluster.close();
-    const result = [hasEnded];
-    routeOpenKv(next);
-    await realSleep(${sleepMs} + 100);
-    result.push((await kv.get(["a"])).value)`;
-    expect((await runTest(runtime, program)).result).toEqual([ends, null]);
-  },
-);
-
-test.for(RUNTIMES)("%s: a poller gets one more run, and none on the next test's cluster", async (runtime) => {
-  const program = `routeOpenKv(cluster, { virtualTime: true });
-    const kv = await Deno.openKv(), realSleep = (await import("node:timers/promises")).setTimeout;
-    let runs = 0;
-    const poll = async () => { runs++; await kv.set(["a"], 1).catch(() => {}); setTimeout(poll, 500); };
-    const next = await createCluster("local");
+    routeOpenKv(cluster, { virtualTime: true });
+    globalThis.fetch = async (url) => (result.push("stub " + new URL(url).pathname), new Response());
+    const kv = await Deno.openKv(), startMs = Date.now();
+    const poll = async () => {
+      await kv.set(["a"], 1).catch(({ name }) => (result.push(name, Date.now() - startMs), text(url + "/alert")));
+      setTimeout(poll, 1);
+    };
     setTimeout(poll, 1_000);
     await cluster.advance(1_000);
     await cluster.close();
     routeOpenKv(next);
-    await realSleep(600);
-    const result = [runs, (await kv.get(["a"])).value]`;
-  expect((await runTest(runtime, program)).result).toEqual([2, null]);
+    await sleep(1);
+    await text(url + "/next");
+    result.push((await kv.get(["a"])).value)`;
+    expect((await runTest(runtime, program)).result).toEqual(["BadResource", 1_000, "stub /alert", "real /next", null]);
+  },
+);
+
+test.for(RUNTIMES)("%s: the reaction to a close has the stub after the routing is disposed", async (runtime) => {
+  const program = `const routing = routeOpenKv(cluster, { virtualTime: true }), kv = await Deno.openKv();
+    globalThis.fetch = async () => new Response("stub");
+    const reaction = kv.set(["a"], 1).catch(() => text("data:,real"));
+    routing[Symbol.dispose]();
+    await cluster.close();
+    const result = [await reaction, await text("data:,real")]`;
+  expect((await runTest(runtime, program)).result).toEqual(["stub", "real"]);
 });
 
-test.for(RUNTIMES)("%s: a close does not wait for a timeout that the last tick has cleared", async (runtime) => {
-  const program = `const realTimeout = setTimeout, result = [];
-    routeOpenKv(cluster, { virtualTime: true });
-    const kv = await Deno.openKv();
-    setInterval(async () => {
-      await kv.get(["a"]);
-      realTimeout(() => result.push("due"), 1_899);
-      const timeout = setTimeout(() => {}, 1_900);
-      await kv.get(["a"]).finally(() => clearTimeout(timeout));
-    }, 1_000);
-    await cluster.advance(1_000);
-    await cluster.close()`;
-  expect((await runTest(runtime, program)).result).toEqual([]);
+test.for(RUNTIMES)("%s: a job that wakes the test sends no real request after the test's end", async (runtime) => {
+  const program = `const result = [], url = await serve((path) => void result.push("real " + path));
+    {
+      await using remote = await createCluster("local");
+      routeOpenKv(remote, { virtualTime: true });
+      const notified = Promise.withResolvers();
+      globalThis.fetch = async (url) => (result.push("stub " + new URL(url).pathname), notified.resolve(), new Response());
+      setTimeout(async () => { await text(url + "/1"); await text(url + "/2"); await sleep(1); await text(url + "/3"); }, 1_000);
+      await notified.promise;
+    }
+    await sleep(1);
+    await text(url + "/next")`;
+  expect((await runTest(runtime, program)).result).toEqual(["stub /1", "stub /2", "real /next"]);
 });
 
 test.for([
@@ -182,11 +174,11 @@ test.for([
     'void (async () => { for await (const [{ value }] of kv.watch([["w"]])) value && handle(value); })()',
     'kv.set(["w"], value)',
   ],
-])("%s gets nothing after the last tick's sleep, and continues on the next cluster", async ([, consume, send]) => {
+])("%s gets nothing of the last tick, and continues on the next cluster", async ([, consume, send]) => {
   const program = `routeOpenKv(cluster, { virtualTime: true });
     const kv = await Deno.openKv(), result = [], handle = (value) => result.push(value), send = (value) => ${send};
     ${consume};
-    setInterval(async () => { await kv.get(["a"]); await sleep(200); await send("tick"); await kv.get(["a"]); }, 1_000);
+    setInterval(() => kv.get(["a"]).finally(() => send("tick")), 1_000);
     await cluster.advance(1_000);
     await cluster.close();
     const next = await createCluster("local");
@@ -220,7 +212,7 @@ test.for(["node --test", "deno test -A --no-check"])(
   },
 );
 
-test("no timer fires and no wait ends while a close lets a call finish", async () => {
+test("no timer fires and no wait ends during a close", async () => {
   const program = `routeOpenKv(cluster, { virtualTime: true });
     const kv = await Deno.openKv(), result = [];
     cluster.pause("local");
@@ -231,16 +223,11 @@ test("no timer fires and no wait ends while a close lets a call finish", async (
   expect(await runTest("node", program)).toEqual({ result: ["tick"], warnings: [] });
 });
 
-test.for([
-  ["at once", "", ""],
-  ["after a wait", "", "await cluster.advance(100)"],
-  ["after a sleep", "await sleep(10)", ""],
-  ["after a sleep and a wait", "await sleep(10)", "await cluster.advance(100)"],
-])("the test's own call fails at a close %s", async ([, before, after]) => {
-  const program = `routeOpenKv(cluster, { virtualTime: true });
-    cluster.pause("local"); ${before};
-    const call = cluster.client("local").get(["a"]).catch(({ name }) => name); ${after};
-    await cluster.close();
+test("the test's own call fails at a close, also on a cluster without a routing", async () => {
+  const program = `const kv = cluster.client("local");
+    void kv.set(["a"], 1);
+    const call = kv.get(["a"]).catch(({ name }) => name);
+    await cluster.close(); ${CLOSED};
     const result = await call`;
   expect((await runTest("node", program)).result).toBe("BadResource");
 });

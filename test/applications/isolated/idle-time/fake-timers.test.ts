@@ -97,8 +97,12 @@ function onCluster(cluster: EmulatedCluster, region: string, kv: DenoKv): Platfo
     cutOff: () => (cluster.topology.regions.length > 1 ? cluster.partition(region) : cluster.pause(region)),
     close: async (by) => {
       await (by === "close" ? cluster.close() : cluster[Symbol.asyncDispose]());
-      // The reactions to the calls that the close has ended.
-      await new Promise((resolve) => setImmediate(resolve));
+      // A real timer of 1 ms that a reaction has started would fire before this one.
+      await new Promise<void>((resolve) => realTime.setTimeout(resolve, 1));
+    },
+    // Vitest fails the run if that is reported.
+    leaveUnhandled: (error) => {
+      throw error;
     },
   };
 }
@@ -107,6 +111,13 @@ function onFakeTimers(startMs: number): Platform {
   const clock = createClock(startMs, Number.POSITIVE_INFINITY);
   const data = new Map<string, string>();
   let listener: Parameters<Platform["listen"]>[0];
+  const rejects = new Set<(error: Error) => void>();
+  // A call takes time, so one that begins at the instant of a close is still in flight.
+  const call = (apply: () => unknown): Promise<unknown> =>
+    new Promise((resolve, reject) => {
+      rejects.add(reject);
+      clock.setTimeout(() => resolve(apply()), 1);
+    });
   return {
     now: () => clock.now,
     setTimeout: (callback, delayMs) => clock.setTimeout(callback, delayMs),
@@ -119,15 +130,21 @@ function onFakeTimers(startMs: number): Platform {
     },
     perform: async (_, input) => input.toUpperCase(),
     fetchFromMock: (answer) => answer(),
-    set: async (key, value) => data.set(key, value),
-    enqueue: async (message, delayMs) => clock.setTimeout(() => listener(message), delayMs),
+    set: (key, value) => call(() => data.set(key, value)),
+    enqueue: (message, delayMs) => call(() => clock.setTimeout(() => listener(message).catch(() => {}), delayMs)),
     listen: (handler) => {
       listener = handler;
     },
     list: async () => Object.fromEntries(data),
     advance: (durationMs) => clock.tickAsync(durationMs),
     cutOff: () => {},
-    close: () => new Promise((resolve) => setImmediate(resolve)),
+    close: async () => {
+      for (const reject of rejects) {
+        reject(Object.assign(new Error(), { name: "BadResource" }));
+      }
+      await new Promise((resolve) => setImmediate(resolve));
+    },
+    leaveUnhandled: () => {},
   };
 }
 

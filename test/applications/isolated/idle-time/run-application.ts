@@ -29,6 +29,8 @@ export interface Platform {
   /** From now on no call reaches the store. */
   cutOff(): void;
   close(by: NonNullable<Application["close"]>["by"]): Promise<void>;
+  /** Ends a task with the error of a call that the close has failed. */
+  leaveUnhandled(error: unknown): void;
 }
 
 export interface Recording {
@@ -50,7 +52,7 @@ export async function runApplication(application: Application, given: Platform):
     set: (key, value) => count(given.set(key, value)),
     enqueue: (message, delayMs) => count(given.enqueue(message, delayMs)),
   };
-  let mayFail = false;
+  let isClosing = false;
   await platform.advance(MINUTE_MS - (platform.now() % MINUTE_MS) + PHASE_MS);
   const startMs = platform.now();
   const events: string[] = [];
@@ -58,14 +60,18 @@ export async function runApplication(application: Application, given: Platform):
   platform.listen(async (message) =>
     platform.set(message, await underTimeout(platform, platform.perform("fetch", message))),
   );
-  const fail = (name: string, error: unknown): void => {
-    // A close rejects a call that cannot finish. Vitest fails the run if that is reported as unhandled.
-    if (mayFail) {
-      throw error;
-    }
-    see(`${name} fails: ${error}`);
-  };
   const written: Record<string, string> = {};
+  // How many calls are in flight depends on their latency.
+  const errorsAtClose = new Set<string>();
+  const fail = (name: string, error: unknown): void => {
+    if (!isClosing) {
+      see(`${name} fails: ${error}`);
+      return;
+    }
+    errorsAtClose.add(`${platform.now() - startMs}: the close fails calls with ${Object(error).name}`);
+    platform.setTimeout(() => see(`${name} retries after the close`), 1);
+    platform.leaveUnhandled(error);
+  };
   const stops = tasks.map((task, i) => {
     const stop = new AbortController();
     startTask(task, `task ${i}`, {
@@ -89,9 +95,9 @@ export async function runApplication(application: Application, given: Platform):
     see("a wait ends");
   }
   if (close !== null) {
-    mayFail = close.isCutOff;
+    isClosing = true;
     await platform.close(close.by);
-    events.push(`${callsInFlight} calls have not settled`);
+    events.push(...errorsAtClose, `${callsInFlight} calls have not settled`);
   }
   for (const stop of stops) {
     stop.abort();

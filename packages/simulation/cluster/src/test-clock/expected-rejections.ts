@@ -1,5 +1,5 @@
-// Keeps the errors that a close causes in background work from being reported as unhandled rejections. Code that awaits the work still
-// gets them. Handling a call's own promise would not do: the rejection that is reported is that of the application's function.
+// Keeps the errors that a cluster's close causes from being reported as unhandled rejections. Code that awaits a call still gets its
+// error. Handling a call's own promise would not do: the rejection that is reported is that of the application's function.
 import process from "node:process";
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { runInThisContext } from "node:vm";
@@ -23,7 +23,10 @@ export function expectRejection(error: unknown): void {
  * Work that continues after a close may call again, as in a `finally`. Its closed handle then throws without reaching the cluster.
  * That is expected only until the runtime has reported the rejections of this tick, so that no mistake of a later test is hidden.
  */
-export function expectRefusedCalls(): void {
+export function expectRefusalsAfter(closing: AbortSignal): void {
+  if (!closing.aborted) {
+    return;
+  }
   filterRejections();
   const ended: Promise<void> = nextIteration()
     .then(nextIteration)

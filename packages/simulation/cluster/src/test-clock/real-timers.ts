@@ -93,6 +93,6 @@ function watchImportedSleeps(find: FindListener, ended: AbortSignal): void {
 }
 
 /** Libraries keep unreferenced timers for housekeeping. */
-export function isTimerOver(timer: unknown): boolean {
+function isTimerOver(timer: unknown): boolean {
   return Object(timer)._destroyed === true || Object(timer).hasRef?.() === false;
 }
