@@ -85,8 +85,9 @@ async function start(
   const { wasRunning, silent } = await startAudit(connections, options);
   const begins = wasRunning ? "the audit is running; the previous one was discarded" : "the audit is running";
   return {
-    document: { ok: true, wasRunning, silent },
+    document: { ok: silent.length === 0, wasRunning, silent },
     text: `${begins}: use the application, with KVORUM_AUDIT=1 where it uses the SDK, then kvorum audit report\n${silentText(silent)}`,
+    exitCode: silent.length === 0 ? 0 : 1,
   };
 }
 
@@ -96,8 +97,9 @@ async function stop(context: CliContext, options: AuditOptions): Promise<Command
   const { wasRunning, silent } = await stopAudit(connections);
   const ends = wasRunning ? "the audit has ended" : "the audit had already ended";
   return {
-    document: { ok: true, wasRunning, silent },
+    document: { ok: silent.length === 0, wasRunning, silent },
     text: `${ends}: kvorum audit report\n${silentText(silent)}`,
+    exitCode: silent.length === 0 ? 0 : 1,
   };
 }
 

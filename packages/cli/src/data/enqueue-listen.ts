@@ -14,6 +14,7 @@ import { type CommandReport, type OutputOptions, runCommand, runInterruptible } 
 import { wholeMsBetween } from "../input/duration-argument.ts";
 import { CLIENT_OPTIONS, CliCommand, collect, integerBetween } from "../input/options.ts";
 import { LISTEN_PAUSE_MS, LISTEN_POLL_MS } from "../limits.ts";
+import { requireCount } from "./require-count.ts";
 
 interface EnqueueOptions extends ClientOptions, OutputOptions {
   readonly delay?: number;
@@ -85,6 +86,7 @@ async function runListen(context: CliContext, options: ListenOptions): Promise<v
   await runInterruptible(context, { ...options, printsErrorIfInterrupted: true }, ({ signal }) =>
     withClient(context, { ...options, isLongRunning: true }, async (_kv, _call, submitter) => {
       await listen(context, submitter, { ...options, signal });
+      requireCount(options, signal);
       return null;
     }),
   );

@@ -8,6 +8,7 @@ import { type ClientOptions, formatProvenance, withClient } from "../frame/clien
 import { type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { sessionOf } from "../input/consistency-options.ts";
 import { CLIENT_OPTIONS, CliCommand, integerBetween } from "../input/options.ts";
+import { requireCount } from "./require-count.ts";
 
 interface WatchOptions extends ClientOptions, OutputOptions {
   readonly consistency: "strong" | "session" | "eventual";
@@ -42,6 +43,7 @@ export function createWatchCommand(context: CliContext): Command {
 async function runWatch(context: CliContext, keyTexts: readonly string[], options: WatchOptions): Promise<void> {
   await runInterruptible(context, { ...options, printsErrorIfInterrupted: true }, async ({ signal }) => {
     await watch(context, keyTexts, { ...options, signal });
+    requireCount(options, signal);
     return null;
   });
 }

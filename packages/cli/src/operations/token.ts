@@ -48,7 +48,9 @@ export function createTokenCommand(context: CliContext): Command {
       .examples("kvorum token list --cluster ours.json")
       .action((options: TokenOptions) => runCommand(context, options, () => list(context, options))),
     new CliCommand("revoke")
-      .description("revoke a token, including for open connections and watches")
+      .description(
+        "revoke a token, including for open connections and watches; exits with 1 if a datacenter may still accept it",
+      )
       .argument("<name>", "a name from `token list`")
       .examples("kvorum token revoke shop --cluster ours.json")
       .action((name: string, options: TokenOptions) =>
@@ -93,7 +95,7 @@ async function revoke(context: CliContext, name: string, options: TokenOptions):
   const behind = await tokens.revoke(name);
   const where =
     behind.length === 0 ? " at every datacenter" : `; ${behind.join(", ")} may accept it until they have caught up`;
-  return { document: { name, behind }, text: `revoked ${name}${where}\n` };
+  return { document: { name, behind }, text: `revoked ${name}${where}\n`, exitCode: behind.length === 0 ? 0 : 1 };
 }
 
 async function openTokens({ directory }: CliContext, { cluster }: TokenOptions): Promise<ClusterTokens> {
