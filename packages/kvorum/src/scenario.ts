@@ -1,5 +1,5 @@
 // kvorum/scenario: the API for writing scenarios in TypeScript.
-import { warnOfDirectRun } from "./direct-run.ts";
+import { refuseDirectRun } from "./direct-run.ts";
 
 export {
   type CertificateSummary,
@@ -19,4 +19,4 @@ export {
   type WorkloadOperation,
 } from "@kvorum/scenario";
 
-warnOfDirectRun();
+refuseDirectRun();

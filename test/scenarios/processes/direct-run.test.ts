@@ -16,7 +16,7 @@ const FILES = {
   "package.json": '{ "type": "module" }',
 };
 
-test("a script says how to run it if it is the entry point, and not if it is imported or run", async () => {
+test("a script exits with 2 and says how to run it if it is the entry point, and not if it is imported or run", async () => {
   await using workplace = new Workplace();
   const { directory } = workplace;
   mkdirSync(join(directory, "node_modules"));
@@ -27,7 +27,7 @@ test("a script says how to run it if it is the entry point, and not if it is imp
   const node = (file: string) => runProcess([process.execPath, file], { cwd: directory });
   for (const file of ["gate.ts", "listed.mjs"]) {
     const stderr = expect.stringContaining(`npx kvorum run ${file}\n`);
-    expect(await node(file)).toMatchObject({ exitCode: 0, stdout: "", stderr });
+    expect(await node(file)).toMatchObject({ exitCode: 2, stdout: "", stderr });
   }
   for (const file of ["importer.mjs", "tool.mjs"]) {
     expect(await node(file)).toMatchObject({ exitCode: 0, stdout: "gate\n", stderr: "" });
