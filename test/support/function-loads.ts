@@ -76,6 +76,8 @@ export async function runFunctions(functions: readonly DrawnFunction[], placemen
   );
   await using cluster = await createSimCluster({ topology, seed });
   const tallies: Tally[] = [];
+  /** Of the functions that failed without a failed call, also in the warm-up. */
+  const brokenNames = new Set<string>();
   let originAtMs = Infinity;
   const workloads = functions.map((drawn) => {
     const { name, region, ratePerSecond, steps } = drawn;
@@ -87,6 +89,9 @@ export async function runFunctions(functions: readonly DrawnFunction[], placemen
       for (const step of steps) {
         const results = await Promise.all(step.map((call) => CALLS[call](kv)));
         tally.conflicts += results.filter((result) => "ok" in result && !result.ok).length;
+      }
+      if (hasEnding && (drawn.ending === "exception" || drawn.ending === "status 503")) {
+        brokenNames.add(name);
       }
       tally.status = hasEnding ? await end(kv, drawn.ending) : 200;
       tally.hasFailed = tally.status === 503;
@@ -103,7 +108,7 @@ export async function runFunctions(functions: readonly DrawnFunction[], placemen
     },
   );
   const report: Report = await runScenario({ scenario, play, cluster, seed, command: "", version: "" });
-  return { scenario, topology, report, tallies };
+  return { scenario, topology, report, tallies, brokenNames };
 }
 
 /** The median of each function, weighted by its operations. */

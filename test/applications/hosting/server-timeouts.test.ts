@@ -44,8 +44,8 @@ test.for([
     ...manifest,
     "app.ts": APP,
     "load.ts": script(
-      "",
-      `async ({ app }) => {
+      'expectations: [{ metric: "operations.failed", equals: 5 }]',
+      `async ({ app, measure }) => {
         ${UPLOAD}
         for (const [url, options, expected, expectedMs] of [
           [":1/response", {}, "503 ", 100],
@@ -62,7 +62,8 @@ test.for([
           [":4/", upload(10, 900), "200 aa", 1_210],
         ]) {
           const startMs = Date.now();
-          const found = await app.fetch("http://app" + url, options).then(async (it) => it.status + " " + await it.text(), () => "broken");
+          const found = await measure("us-east4", "transaction", () =>
+            app.fetch("http://app" + url, options).then(async (it) => it.status + " " + await it.text(), () => "broken"));
           const lateMs = Date.now() - startMs - expectedMs;
           assert.ok(found === expected && lateMs >= -1 && lateMs <= 11, [url, found, lateMs].join());
         }

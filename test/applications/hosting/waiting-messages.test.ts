@@ -32,7 +32,7 @@ async function expectNamed(words: readonly string[]): Promise<void> {
   const load = script(`${calling("welcome", "remind", "remindPrivately", "refuse")}, ${bounds(NONE_FAILED)}`);
   using project = new Project({ "app.ts": APP, "load.ts": load });
   const { stdout, stderr, exitCode } = await project.run(["node", PROGRAM, "run", "load.ts", "--json", ...words]);
-  expect(exitCode, stderr).toBe(0);
+  expect(exitCode, stderr).toBe(1);
   const report: Report = JSON.parse(stdout);
   expect(rowsOf(report)).toEqual(["app.ts:5 not_due 4", "app.ts:6 not_due 4"]);
   expect(report.warnings).toContainEqual(
@@ -40,10 +40,10 @@ async function expectNamed(words: readonly string[]): Promise<void> {
       /^4 queue messages from app.ts:6 were still waiting when the run ended: the last was due within 1 day/,
     ),
   );
-  expect(verdictsOf(report)).toEqual(["inconclusive"]);
+  expect(report.checks[0]).toMatchObject({ verdict: "failed", notJudged: expect.stringContaining("extend the run") });
 }
 
-test("with --strict, only a bound that the waiting messages could miss fails", async () => {
+test("only a bound that the waiting messages could miss fails", async () => {
   const load = script(
     `${calling("welcome", "remind")}, ${bounds(
       NONE_FAILED,
@@ -54,7 +54,7 @@ test("with --strict, only a bound that the waiting messages could miss fails", a
       'metric: "function.succeeded", atLeast: 8',
     )}`,
   );
-  const { report, exitCode } = await run({ "app.ts": APP, "load.ts": load }, "--strict");
+  const { report, exitCode } = await run({ "app.ts": APP, "load.ts": load });
   expect([verdictsOf(report), exitCode]).toEqual([["failed", "failed", "passed", "failed", "passed", "passed"], 1]);
 });
 

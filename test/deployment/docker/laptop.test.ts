@@ -124,9 +124,16 @@ async function measureControls(scenarios: readonly string[]): Promise<void> {
   }
 }
 
+/** A busy machine, a slow drive or another clock may leave the script's bound undecided. A missed one has no such reason. */
 async function measure(laptop: Laptop, scenario: string): Promise<Report> {
-  await laptop.mustRun(`npx kvorum run ${scenario} --cluster compose --out measured`);
-  return JSON.parse(readFileSync(join(project.directory, "measured", "report.json"), "utf8"));
+  const { exitCode, output } = await laptop.run(`npx kvorum run ${scenario} --cluster compose --out measured`);
+  expect(exitCode, output).toBeOneOf([0, 1]);
+  const report: Report = JSON.parse(readFileSync(join(project.directory, "measured", "report.json"), "utf8"));
+  expect(
+    report.checks.filter(({ ok, notJudged }) => !ok && notJudged === undefined),
+    output,
+  ).toEqual([]);
+  return report;
 }
 
 function expectSameResults(report: Report, control: Report, { flushMs }: Traits): void {

@@ -69,16 +69,17 @@ test("laptop: a script that blocks its event loop is not taken for a suspended o
   expect(job.output).toContain("medians");
 });
 
-test("laptop: a slow drive excuses a miss, unless the scenario slowed a disk", async () => {
+test("laptop: a slow drive leaves a missed bound undecided, unless the scenario slowed a disk", async () => {
   const { machine, run, start, readReport } = setUp();
   machine.slowDrive(20);
   const expectations = [{ metric: "writeMs", region: "us-east4", percentile: "p50", below: 15 }];
-  await run({ expectations }).exitCode;
+  expect(await run({ expectations }).exitCode).toBe(1);
   expect(readReport()).toMatchObject({ busy: expect.stringMatching(/disk is slow.*--on sim/) });
-  expect(readReport().checks[0].verdict).toBe("inconclusive");
+  expect(readReport().checks[0]).toMatchObject({ verdict: "failed", notJudged: expect.stringContaining("--on sim") });
   const timeline = [{ at: "0s", fault: { kind: "slow-disk", target: "us-east4-a", flushMs: 1_000 } }];
   expect(await run({ expectations, timeline }).exitCode).toBe(1);
   expect(readReport().checks[0].verdict).toBe("failed");
+  expect(readReport().checks[0].notJudged).toBeUndefined();
   const doctor = start("doctor");
   await doctor.exitCode;
   expect(doctor.output).toMatch(/^! disk: .*--on\s+sim/ms);

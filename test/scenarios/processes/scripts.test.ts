@@ -110,13 +110,14 @@ const APPLICATION = {
       console.log("placing", id); using own = await Deno.openKv("./orders.db");
       await own.set(["order", id], State.New);
       await kv.enqueue(id);
-      if (++seen.placed === 3) setTimeout(() => { throw new RangeError("late"); }, 1);
+      if (++seen.placed === 3) throw new RangeError("late");
     }`,
   "my.ts": `import { defineScenario } from "kvorum/scenario";
     import { place, seen } from "./orders.js";
     const workloads = ["europe-west3", "asia-southeast1"].map((clientRegion) => (
       { kind: "function", name: "placeOrder", clientRegion, ratePerSecond: 10, arrivals: "fixed", run: (_, { number }) => place({ id: number }) }));
-    export const scenario = defineScenario({ name: "my", duration: "1s", workloads }, async (stage) => {
+    const expectations = [{ metric: "function.failed", workload: "placeOrder", atMost: 1 }];
+    export const scenario = defineScenario({ name: "my", duration: "1s", workloads, expectations }, async (stage) => {
       while (seen.placed + seen.handled < 40 && stage.nowMs() < 30_000) await stage.until(stage.nowMs() + 100);
       stage.check({ name: "all were handled", ok: seen.placed === 20 && seen.handled === 20, detail: JSON.stringify(seen) });
     });`,

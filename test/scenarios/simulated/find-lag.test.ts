@@ -58,14 +58,13 @@ test("--find lag: finds both ends of a range, and says that the twin's strong re
   expect(findings.slice(0, 3)).toEqual([
     expect.stringMatching(/^Fails only from /),
     expect.stringContaining("a revoked session was accepted"),
-    expect.stringContaining("another client's write"),
+    expect.stringContaining("missed an earlier write"),
   ]);
   const twin = await searchBug("sign-out.ts", { isFixed: true });
   expect(twin.sweep.lag).toEqual({ outcome: "no_delayed_reads", passesMs: 10_000 });
 });
 
 test.for([
-  ["lag", "Fails even without added lag:", { run: '(await import("node:assert")).fail("no")' }],
   ["lag.Ireland=0..20", "no read reached a delayed replica", {}],
   ["lag=0..20 --lag Mumbai=0", "no read reached a delayed replica", {}],
   ["lag.Mumbai=1s..2s", "Passes at all 3 values tried, up to 2 s of lag in Mumbai.", {}],
@@ -75,6 +74,42 @@ test.for([
   await using place = placeWith(script);
   const { exitCode, stdout } = await place.run("sweep", "app.ts", "--find", ...find.split(" "), ...ONE_SEED);
   expect([exitCode, stdout.split("\n")[0]]).toEqual([0, expect.stringContaining(answer)]);
+});
+
+/** It gives up on purpose in every fifth operation. From 600 ms of lag, it also misses its own write. */
+const SOMETIMES_THROWS = `(async () => {
+  if (number % 5 === 0) throw new RangeError("gave up");
+  await kv.set(["own", number], "tea");
+  await new Promise((resolve) => setTimeout(resolve, 500));
+  return (await kv.get(["own", number], { consistency: "eventual" })).value.length;
+})()`;
+const BOUND = 'expectations: [{ metric: "function.failedPercent", workload: "visit", atMost: 100 }],';
+
+test.for([
+  ["--find lag", /^Fails even without added lag:\n- .*gave up.*metric: "function.failed"/],
+  ["--vary lag=0,100ms", /The script fails as it is written.*\n- .*gave up/],
+  ["--placement us-east-1,ap-south-1", /The script fails as it is written/],
+] as const)("sweep %s exits with 1 if the script fails as it is written", async ([flags, answer]) => {
+  await using place = placeWith({ run: SOMETIMES_THROWS });
+  const { exitCode, stdout } = await place.run("sweep", "app.ts", ...flags.split(" "), ...ONE_SEED);
+  expect([exitCode, stdout]).toEqual([1, expect.stringMatching(answer)]);
+});
+
+test("--find lag: finds the limit of a script that sometimes throws, and bounds that", async () => {
+  await using place = placeWith({ run: SOMETIMES_THROWS, fields: BOUND });
+  const { lag } = await place.json<Sweep>("sweep", "app.ts", "--find", "lag=500ms..1s", ...ONE_SEED);
+  expect(lag).toEqual({ outcome: "fails_above", passesMs: near(600), failsMs: near(600) });
+});
+
+test.for([
+  ["--vary lag=0,1s", 0],
+  ["--vary lag=0,1s --strict", 1],
+  ["--find lag=1s..2s --strict", 1],
+  ["--find lag=200ms..400ms --strict", 0],
+] as const)("sweep %s exits with %i if the script fails only with much lag", async ([flags, code]) => {
+  await using place = placeWith({ run: SOMETIMES_THROWS.replace("number % 5 === 0", "false") });
+  const { exitCode, stdout } = await place.run("sweep", "app.ts", ...flags.split(" "), ...ONE_SEED);
+  expect(exitCode, stdout).toBe(code);
 });
 
 test("run --lag: delays every replica region but one that is named, and the report's command repeats it", async () => {

@@ -287,7 +287,11 @@ test("functions: an exception fails one operation, is shown as text with its lin
     ["RangeError: <b>no stock</b> 0", 2, expect.stringMatching(HERE)],
     ["TypeError: other", 2, expect.stringMatching(HERE)],
   ]);
-  expect(failuresOf(report)).toEqual([]);
+  expect(failuresOf(report)).toEqual([
+    expect.stringMatching(
+      /^function checkout: it succeeds: 4 operations .*test\.ts:\d+: RangeError.*{ metric: "function.failed", workload: "checkout", atMost: 4 }$/,
+    ),
+  ]);
   expect(report.answer?.[0]?.text).toMatch(/^From Singapore, 4 of 20 checkout operations failed/);
   for (const text of [renderReportPage(report), renderMarkdown(report)]) {
     expect(text).toContain("no stock");
@@ -302,13 +306,39 @@ test.for<[string, WorkloadFunction, RegExp]>([
     /1 assertion failed.*test\.ts:\d+: AssertionError: boom/,
   ],
   ["uses expect", async (kv) => expect(await kv.get(["a"])).toBe(1), /30 assertions failed/],
-  ["always throws", () => Promise.reject(new TypeError("typo")), /every operation in asia-southeast1 failed/],
-  ["returns no promise", (kv) => void kv.get(["a"]) as never, /every operation in asia-southeast1 failed/],
+  ["always throws", () => Promise.reject(new TypeError("typo")), /30 operations in asia-southeast1 failed.*typo/],
+  ["returns no promise", (kv) => void kv.get(["a"]) as never, /30 operations .*returned no promise/],
   ["makes no call", async () => {}, /made no call on the cluster/],
 ])("functions: one that %s fails the run", async ([, run_, failure]) => {
   expect(failuresOf(await run({ warmup: "1s", workloads: [workload(run_)] }))).toEqual([
     expect.stringMatching(failure),
   ]);
+});
+
+const OF_CHECKOUT = { metric: "function.failed", workload: "checkout" } as const;
+
+test.for<[number, NonNullable<ScenarioInput["expectations"]>[number], boolean]>([
+  [12, { ...OF_CHECKOUT, atMost: 1 }, true],
+  [12, { ...OF_CHECKOUT, region: ASIA, phase: "first", atMost: 1 }, true],
+  [12, { metric: "operations.failedPercent", below: 50 }, true],
+  [12, { ...OF_CHECKOUT, atLeast: 1 }, false],
+  [12, { ...OF_CHECKOUT, region: EU, atMost: 1 }, false],
+  [12, { ...OF_CHECKOUT, phase: "second", atMost: 1 }, false],
+  [12, { metric: "function.statusPercent", workload: "checkout", status: "5xx", below: 50 }, false],
+  [2, { ...OF_CHECKOUT, atMost: 1 }, true],
+  [2, { ...OF_CHECKOUT, equals: 0 }, false],
+])("functions: if operation %i throws, %j allows that: %s", async ([failing, expectation, isAllowed]) => {
+  const work: WorkloadFunction = async (kv, { region, number }) => {
+    await kv.set(["a"], 1);
+    return region === ASIA && number === failing ? Promise.reject(new Error("gave up")) : new Response();
+  };
+  const report = await run({
+    warmup: "1s",
+    phases: ["first", "second"].map((name) => ({ name, duration: "500ms" })),
+    workloads: [workload(work), workload(work, EU)],
+    expectations: [expectation],
+  });
+  expect(failuresOf(report)).toEqual(isAllowed ? [] : [expect.stringMatching(/it succeeds: 1 operation .*gave up/)]);
 });
 
 test("functions: one that retries forever is failed after the load, and the run ends", async () => {
@@ -436,6 +466,17 @@ test("hooks: a sweep keeps them and the application", () => {
   const topology = mustExist(findPreset("deploy"), "deploy");
   const source = { input: { name: "s", duration: "1s", ...functions }, topology, isPlayed: true };
   expect(applySettings(source, { duration: "2s" }, () => topology).scenario).toMatchObject(functions);
+});
+
+test("expectations: a search for replica regions keeps only the bounds on a script's failures", () => {
+  const topology = mustExist(findPreset("deploy"), "deploy");
+  const expectations = [
+    { ...OF_CHECKOUT, atMost: 1 },
+    { metric: "replicationLagMs", region: EU, percentile: "p50", below: 100 },
+  ];
+  const input = { name: "s", duration: "1s", workloads: [workload(checkout)], expectations };
+  const { scenario } = applySettings({ input, topology, isPlayed: true }, { regions: `${US}+${ASIA}` }, () => topology);
+  expect(scenario.expectations).toMatchObject(expectations.slice(0, 1));
 });
 
 test("inflict: it takes a fault of a timeline, and names the field of an invalid one", async () => {

@@ -27,6 +27,10 @@ export interface CallSink {
   started?(): void;
   /** The task uses the cluster in a way that is not recorded as a call, such as a watch. */
   polled?(): void;
+  /** Such a poll has ended. @param code null unless the cluster failed it, in which case the SDK polls again */
+  pollEnded?(code: ErrorCode | null): void;
+  /** The cluster fails a read or a commit, also one that the SDK makes on its own and that `ended` does not get. */
+  failed?(code: ErrorCode): void;
   /** The task calls a private ":memory:" store, which is not recorded either. */
   calledPrivateStore?(): void;
   ended(call: Call): void;

@@ -31,8 +31,8 @@ interface RunOptions extends OutputOptions {
 
 const CI_TEXT = `
 A run writes report.html, report.json, report.junit.xml and summary.md to --out.
-The exit code is 1 if an expectation or another check fails, or the run is
-interrupted. With --strict, it is also 1 if a check is inconclusive.`;
+The exit code is 1 if your code fails, if a check fails, if one of your
+expectations cannot be decided, or if the run is interrupted.`;
 
 export function createRunCommand(context: CliContext): Command {
   return new CliCommand("run")
@@ -65,7 +65,7 @@ export function createRunCommand(context: CliContext): Command {
         "cluster",
       ]),
     )
-    .option("--strict", "count an inconclusive check as failed")
+    .option("--strict", "also fail if a built-in check is inconclusive, as when it had nothing to examine")
     .sharedOptions("json")
     .addHelpText("after", CI_TEXT)
     .examples(
@@ -76,6 +76,8 @@ export function createRunCommand(context: CliContext): Command {
       "kvorum run bank region-loss --on sim --seeds 1..3",
     )
     .action(async (names: readonly string[], options: RunOptions) => {
+      const { removeOldReports } = await import("./run/old-reports.ts");
+      await removeOldReports(context.directory, names, options);
       const { runInScriptRuntime } = await import("./run/script-runtime.ts");
       await runInScriptRuntime(context, names, (own) => run(own, names, options));
     });

@@ -7,9 +7,9 @@ import { REPLICA_REGIONS_MAX } from "../limits.ts";
 import type { SweepOptions } from "./sweep/run-sweep.ts";
 
 const CI_TEXT = `
-A sweep writes sweep.html, sweep.csv and sweep.json to --out. A failed expectation
-is a result, so the exit code is 0. It is 1 if the sweep is interrupted, or if
-a point of --vary fails with --strict. --find and --placement never fail that way.`;
+A sweep writes sweep.html, sweep.csv and sweep.json to --out. A point that fails
+is a result, so the exit code is 0. It is 1 if the script also fails without what
+the sweep varies, if a point fails with --strict, or if the sweep is interrupted.`;
 
 const PATHS_TEXT = `
 A path names a field of the scenario file or its topology:
@@ -46,7 +46,7 @@ export function createSweepCommand(context: CliContext): Command {
         .default("sim"),
     )
     .option("--out <dir>", "output directory for the sweep's files (default: reports/NAME-sweep)")
-    .option("--strict", "with --vary: exit with 1 if a point fails; an inconclusive check counts as failed")
+    .option("--strict", "exit with 1 if a point fails under any seed; an inconclusive check counts as failed")
     .sharedOptions("json")
     .addHelpText("after", PATHS_TEXT)
     .addHelpText("after", CI_TEXT)

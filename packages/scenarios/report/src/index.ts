@@ -53,6 +53,7 @@ export {
   type Report,
   type ReportTopology,
   reportSchema,
+  requireDecided,
   requireExamined,
   runVerdictOf,
   type Saturation,
@@ -61,6 +62,7 @@ export {
   withVerdicts,
   worstVerdict,
 } from "./report.ts";
+export type { ReportPaths } from "./report-paths.ts";
 export { formatReportTable, formatVerdict, type ReportTableOptions } from "./report-table.ts";
 export { findResult, functionRowsOf, type Result, regionSummaryOf } from "./results.ts";
 export type { ClientPoint, ExposurePoint, ReplicaPoint, Series } from "./series-schema.ts";
@@ -77,4 +79,4 @@ export type {
 } from "./trace-schema.ts";
 export { type TwoSampleDistance, twoSampleDistance } from "./two-sample-distance.ts";
 export { combine, exactly, formatRange, rangeOf, type Uncertainty, withMargin } from "./uncertainty.ts";
-export { type ReportPaths, writeReport } from "./write-report.ts";
+export { writeReport } from "./write-report.ts";

@@ -104,7 +104,7 @@ const checkSchema = z
      */
     ok: z.boolean(),
     detail: z.string(),
-    /** Why the check is inconclusive. */
+    /** Why the run could not decide the check. Unless it is `ok`, that failed the run. */
     notJudged: z.string().optional(),
     /** For programs. Absent from the reports of earlier releases, so readers use `outcomeOf`. */
     verdict: verdictSchema.optional(),
@@ -114,10 +114,10 @@ const checkSchema = z
 export type Check = z.output<typeof checkSchema>;
 
 export function outcomeOf({ ok, notJudged }: Check): Verdict {
-  if (notJudged !== undefined) {
-    return "inconclusive";
+  if (!ok) {
+    return "failed";
   }
-  return ok ? "passed" : "failed";
+  return notJudged === undefined ? "passed" : "inconclusive";
 }
 
 /**
@@ -126,6 +126,13 @@ export function outcomeOf({ ok, notJudged }: Check): Verdict {
  */
 export function leaveUnchecked(check: Check, reason: string): Check {
   return { ...check, ok: true, detail: `inconclusive: ${check.detail}`, notJudged: reason };
+}
+
+/** Fails an inconclusive check. It keeps its reason, which tells it from a missed bound. */
+export function requireDecided(check: Check): Check {
+  return outcomeOf(check) === "inconclusive"
+    ? { ...check, ok: false, detail: `${check.detail}; ${check.notJudged}` }
+    : check;
 }
 
 /** A check that examined nothing is inconclusive. */
@@ -383,7 +390,7 @@ export function runVerdictOf({ checks }: Pick<Report, "checks">): Verdict {
 export function withVerdicts(report: Report, { isStrict }: { readonly isStrict: boolean }): Report {
   const checks = report.checks.map(
     (check): Check =>
-      isStrict && check.notJudged !== undefined
+      isStrict && outcomeOf(check) === "inconclusive"
         ? {
             name: check.name,
             ok: false,

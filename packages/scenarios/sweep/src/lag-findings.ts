@@ -8,7 +8,7 @@ import type { SweepPoint } from "./sweep-point.ts";
 /** The checks that a script's own code decides. */
 const SCRIPT_CHECK = /^(script:|function |job )/;
 /** Those of them that restate an exception. */
-const EXCEPTION_CHECK = /^(function .*: (no assertion failed|it runs on the cluster)|job .*: it succeeds)$/;
+const EXCEPTION_CHECK = /^(function .*: (no assertion failed|it runs on the cluster|it succeeds)|job .*: it succeeds)$/;
 
 /** @param points checked, in ascending order from the one without lag */
 export function lagLines(result: LagResult, path: string, points: readonly SweepPoint[]): readonly string[] {
@@ -16,7 +16,10 @@ export function lagLines(result: LagResult, path: string, points: readonly Sweep
   const msOf = ({ values }: SweepPoint): number => lagMsOf(values[path]);
   const lag = path === "lag" ? "lag" : `lag in ${path.slice("lag.".length)}`;
   if (result.outcome === "fails_without_lag") {
-    return [`Fails even without added ${lag}:`, ...reasonLines(baseline, []), ...ownWriteAdvice(baseline)];
+    // Their details have the expectation that allows the errors, and with it the search.
+    const unbounded = baseline.failures.filter(({ name }) => name.endsWith(": it succeeds"));
+    const reasons = unbounded.length > 0 ? reasonLines({ ...baseline, errors: [] }, []) : reasonLines(baseline, []);
+    return [`Fails even without added ${lag}:`, ...reasons, ...ownWriteAdvice(baseline)];
   }
   const isClean = baseline.errors.length === 0 && points.every(({ verdict }) => verdict !== "inconclusive");
   const passes = isClean ? "Passes" : "No new failure";
@@ -108,8 +111,12 @@ function adviceLines(point: SweepPoint): readonly string[] {
   }
   const own = ownWriteAdvice(point);
   const isStale = regions.some(({ staleReads }) => staleReads.stale > 0);
-  return own.length === 0 && isStale ? ["Eventual reads missed another client's write. Use a strong read."] : own;
+  return own.length === 0 && isStale ? [EARLIER_WRITE_ADVICE] : own;
 }
+
+/** The audit knows clients, and not users: two requests of one user may have different clients. */
+const EARLIER_WRITE_ADVICE =
+  "Eventual reads missed an earlier write. Use a strong read or, if the same user made it, a session with that write's bookmark.";
 
 /** A strong read comes first, since a handle of Deno.openKv() has no sessions. */
 function ownWriteAdvice({ regions }: SweepPoint): readonly string[] {

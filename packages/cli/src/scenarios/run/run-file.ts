@@ -29,6 +29,7 @@ import { isTopologyPath, parseSettings } from "@kvorum/scenario/settings";
 import type { CliContext } from "../../frame/cli-context.ts";
 import { type OutputOptions, runInterruptible } from "../../frame/run-command.ts";
 import { bestCaseLine } from "./best-case-line.ts";
+import { removeReport } from "./old-reports.ts";
 import { type ClockedRun, hasEmulatedWan, runLive, runOnSim } from "./run-on-clock.ts";
 import { createRunView } from "./run-view.ts";
 
@@ -65,6 +66,7 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
     const loaded = await loadForRun(context, options);
     const out = resolve(context.directory, options.out ?? `reports/${loaded.scenario.name}`);
     requireOutputDirectory(out);
+    await removeReport(out, { hasSeeds: false });
     const logPath = options.operationLog === undefined ? null : resolve(context.directory, options.operationLog);
     // Otherwise the directory is created with the report, after the run.
     if (logPath?.startsWith(join(out, sep))) {

@@ -31,6 +31,7 @@ import { WorkerPool } from "../../frame/worker-pool.ts";
 import { SCENARIO_RUNS_MAX, SCENARIO_SEEDS_MAX } from "../../limits.ts";
 import { formatTable } from "../../output/table.ts";
 import { bestCaseLine } from "./best-case-line.ts";
+import { SEEDS_FILE } from "./old-reports.ts";
 import type { SeedTask } from "./seed-worker.ts";
 
 export interface SeedsOptions extends OutputOptions {
@@ -178,7 +179,7 @@ class ScenarioResults {
     const out = this.#directoryOf(summary.scenario);
     const { html, markdown } = await writeReport(worst, out);
     await appendFile(markdown, failuresSection(summary));
-    await writeOutputFile(join(out, "seeds.json"), `${JSON.stringify(summary, null, 2)}\n`);
+    await writeOutputFile(join(out, SEEDS_FILE), `${JSON.stringify(summary, null, 2)}\n`);
     const [first] = answerOf(worst, { isComplete: false }).map((it) => `Seed ${worst.seed}: ${paragraphText(it)}`);
     const lead = [first ?? "", describeRoundTrips(worst.roundTrips ?? []), ...(worst.warnings ?? [])];
     this.#found.push({

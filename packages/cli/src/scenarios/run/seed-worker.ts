@@ -2,6 +2,7 @@
 
 import { importSampling } from "@kvorum/sampling";
 import { type Report, runScenario } from "@kvorum/scenario";
+import { isBuiltIn } from "@kvorum/scenario/find";
 import {
   hasLoadedPackages,
   type LoadedScenario,
@@ -51,7 +52,11 @@ serveTasks(async ({ file, topology, seed, command, overrides, settings }: SeedTa
   return withLoadingNotes(await runSeed(point, seed, command), point);
 }, hasLoadedPackages);
 
-async function runSeed({ scenario, play, topology }: LoadedScenario, seed: number, command: string): Promise<Report> {
+async function runSeed(
+  { file, scenario, play, topology }: LoadedScenario,
+  seed: number,
+  command: string,
+): Promise<Report> {
   const { regionLeaseMs, operationsOpenMax, startAtMs } = scenario;
   await using cluster = await createSimCluster({ topology, seed, regionLeaseMs, operationsOpenMax, startAtMs });
   return await runScenario({
@@ -62,5 +67,6 @@ async function runSeed({ scenario, play, topology }: LoadedScenario, seed: numbe
     ...(play === null ? {} : { play }),
     command,
     version: VERSION,
+    requiresDecidedExpectations: !isBuiltIn(file),
   });
 }

@@ -68,15 +68,15 @@ export class PointRunner implements AsyncDisposable {
       : points.flatMap((settings) => this.finished.filter(({ values }) => values === settings));
   }
 
-  /** Runs the scenario as it is written, under the first seed. It is not a point. @returns undefined when interrupted */
-  async runUnchanged(): Promise<Report | undefined> {
+  /** Runs the scenario as it is written, under every seed. It is not a point. @returns null when interrupted */
+  async runUnchanged(): Promise<readonly Report[] | null> {
     const reports: Report[] = [];
-    const tasks = this.#options.seeds.slice(0, 1).map((seed) => this.#taskOf({}, seed));
+    const tasks = this.#options.seeds.map((seed) => this.#taskOf({}, seed));
     this.#progress.show("running the scenario as it is written", 0);
     await this.#runTasks(tasks, (_, report) => {
       reports.push(report);
     });
-    return reports[0];
+    return reports.length < tasks.length ? null : reports;
   }
 
   #taskOf(settings: Settings, seed: number): PointTask {

@@ -8,7 +8,7 @@ import type { SeedRange } from "@kvorum/fault-search/corpus";
 import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/runtime/files";
 import type { Report } from "@kvorum/scenario";
 import { findScenario } from "@kvorum/scenario/find";
-import { loadOnTopology, withOverrides } from "@kvorum/scenario/loading";
+import { type LoadedScenario, loadOnTopology, withOverrides } from "@kvorum/scenario/loading";
 import { magnitudeOf, parseSettings, type Settings, type SettingValue } from "@kvorum/scenario/settings";
 import {
   checkLagPoint,
@@ -23,6 +23,8 @@ import {
   renderSweepCsv,
   renderSweepPage,
   type Sweep,
+  type SweepPoint,
+  summarizePoint,
   sweepColumns,
 } from "@kvorum/sweep";
 import type { CliContext } from "../../frame/cli-context.ts";
@@ -46,7 +48,7 @@ export interface SweepOptions extends SweepQuestion, OutputOptions {
 /** The fewest seeds that give both a majority and a usable confidence interval. A live run takes too long to repeat by default. */
 const DEFAULT_SEEDS = { sim: 3, live: 1 };
 
-/** Failed expectations are a result, not an error: the exit code is 1 only when the sweep was interrupted, or is a strict grid. */
+/** A point that fails is a result, and no error, unless the sweep is strict or the script also fails without what the sweep varies. */
 export async function runSweepCommand(context: CliContext, name: string, options: SweepOptions): Promise<void> {
   await runInterruptible(context, options, async (interruption) => {
     const file = findScenario(context.directory, name);
@@ -68,7 +70,7 @@ export async function runSweepCommand(context: CliContext, name: string, options
     const shared = { loaded, topology, lag, on, command, interruption, isStrict: options.strict === true };
     const runUnchanged = async (): Promise<Report | undefined> => {
       await using first = new PointRunner(context, { ...shared, seeds: seedsFor(1, range) });
-      return await first.runUnchanged();
+      return (await first.runUnchanged())?.[0];
     };
     const plan = await planSweep(await withOverrides(loaded, lag), question, { lag, runUnchanged });
     const seeds = seedsFor(plan.kind === "grid" ? plan.points.length : 1, range);
@@ -94,16 +96,20 @@ export async function runSweepCommand(context: CliContext, name: string, options
       await writeSweep(sweep, out);
       return sweep;
     };
-    const outcome = await execute(plan, runner).catch(async (error: unknown) => {
-      if (interruption.signal.aborted) {
-        return STOPPED;
-      }
-      await conclude(STOPPED); // a run that fails does not lose the finished points either
-      throw error;
-    });
+    const outcome = await execute(plan, runner)
+      .then((found) => withFailuresAsWritten(found, { loaded, runner }))
+      .catch(async (error: unknown) => {
+        if (interruption.signal.aborted) {
+          return STOPPED;
+        }
+        await conclude(STOPPED); // a run that fails does not lose the finished points either
+        throw error;
+      });
     const sweep = await conclude(outcome);
-    const isGate = shared.isStrict && plan.kind === "grid" && placement === undefined;
-    const hasFailed = isGate && sweep.points.some(({ verdict }) => verdict === "failed");
+    const hasFailed =
+      sweep.lag?.outcome === "fails_without_lag" ||
+      sweep.failuresAsWritten !== undefined ||
+      (shared.isStrict && sweep.points.some((point) => hasPointFailed(point, plan)));
     return { ...describe(context, sweep, out), ...(hasFailed && { exitCode: 1 as const }) };
   });
 }
@@ -120,7 +126,12 @@ function lagSettingsOf({ lag, vary = [], find }: SweepOptions): Settings {
   return settings;
 }
 
-type Outcome = Pick<Sweep, "complete" | "boundary" | "lag">;
+/** Under any seed. A search also looks for saturation. */
+function hasPointFailed(point: SweepPoint, { kind }: SweepPlan): boolean {
+  return !point.ok || point.failures.length > 0 || (kind === "find" && !isPassing(point));
+}
+
+type Outcome = Pick<Sweep, "complete" | "boundary" | "lag" | "failuresAsWritten">;
 
 const STOPPED: Outcome = { complete: false, boundary: null };
 
@@ -138,6 +149,23 @@ async function execute(plan: SweepPlan, runner: PointRunner): Promise<Outcome> {
     (await run(values))?.map(isPassing) ?? null;
   const boundary = await findBoundary(plan.range, evaluate, () => predictCapacity(runner.finished, plan.path));
   return { complete: boundary !== null, boundary };
+}
+
+/** Tells whether a script's points failed because of what was varied. A search for lag has its own point without lag. */
+async function withFailuresAsWritten(
+  outcome: Outcome,
+  { loaded, runner }: { readonly loaded: LoadedScenario; readonly runner: PointRunner },
+): Promise<Outcome> {
+  const hasFailures = runner.finished.some(({ failures }) => failures.length > 0);
+  if (loaded.play === null || !outcome.complete || outcome.lag !== undefined || !hasFailures) {
+    return outcome;
+  }
+  const reports = await runner.runUnchanged();
+  if (reports === null) {
+    return STOPPED;
+  }
+  const { failures } = summarizePoint({}, reports);
+  return failures.length === 0 ? outcome : { ...outcome, failuresAsWritten: failures };
 }
 
 function pointsOf(plan: SweepPlan, { finished }: PointRunner): Sweep["points"] {

@@ -1,5 +1,5 @@
 // Builds the report's rows and checks of the function workloads from what their operations recorded.
-import { formatCount, formatList, sumOf } from "@kvorum/base";
+import { formatCount, sumOf } from "@kvorum/base";
 import { DurationHistogram, medianOf } from "@kvorum/measurements";
 import {
   type Check,
@@ -9,12 +9,18 @@ import {
   requireExamined,
   type Scheduling,
 } from "@kvorum/report";
-import { exceptionText } from "@kvorum/script-host";
+import type { Expectation } from "../expectation/expectation-schema.ts";
 import { CDF_POINTS, OPERATION_TIMEOUT_MS, REDIRECT_TARGETS_MAX } from "../limits.ts";
 import type { MissingWrites } from "../recording/acknowledged-writes.ts";
 import type { FunctionOperation, FunctionRecord } from "../recording/function-record.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import { BoundedDurations } from "./bounded-durations.ts";
+import { type FailureSubject, findOwnFailureCheck } from "./own-failures.ts";
+
+interface CheckContext {
+  readonly recorder: RunRecorder;
+  readonly expectations: readonly Expectation[];
+}
 
 export interface FunctionFindings {
   readonly recorder: RunRecorder;
@@ -62,8 +68,9 @@ export function functionMetricsIn(phase: string, record: FunctionRecord, finding
   return metricsOf(record, own, findings);
 }
 
-/** One check per name. A second one appears only to fail a function whose results mean nothing. */
-export function functionChecks(records: readonly FunctionRecord[], recorder: RunRecorder): readonly Check[] {
+/** One check per name. A second one appears only to fail. */
+export function functionChecks(records: readonly FunctionRecord[], context: CheckContext): readonly Check[] {
+  const { recorder } = context;
   return [...Map.groupBy(records, ({ name }) => name)].flatMap(([name, own]) => {
     const assertions = own.flatMap(({ region, exceptions }) =>
       exceptions.filter(({ isAssertion }) => isAssertion).map((exception) => ({ ...exception, region })),
@@ -75,42 +82,40 @@ export function functionChecks(records: readonly FunctionRecord[], recorder: Run
       first === undefined
         ? `${formatCount(succeeded, "operation")} succeeded`
         : `${formatCount(failed, "assertion")} failed, the first in ${first.region} at ${first.place ?? "an unknown line"}: ${first.text}`;
-    const problem = first === undefined ? findUnmeasured(own, recorder) : null;
+    const problem =
+      findOwnFailures({ kind: "function", name }, own, context) ??
+      (first === undefined ? findNoCalls(name, own) : undefined);
     return [
       requireExamined(succeeded, { name: `function ${name}: no assertion failed`, ok: first === undefined, detail }),
-      ...(problem === null ? [] : [{ name: `function ${name}: it runs on the cluster`, ok: false, detail: problem }]),
+      ...(problem === undefined ? [] : [problem]),
     ];
   });
 }
 
-/** A check appears only to fail. Any copy may get a message, so the regions count together. An assertion has its own check. */
-export function jobChecks(records: readonly FunctionRecord[]): readonly Check[] {
-  return [...Map.groupBy(records, ({ name }) => name)].flatMap(([name, own]) => {
-    const [first] = own.flatMap(({ exceptions }) => exceptions);
-    const ended = own.flatMap(({ operations }) => operations).filter(({ outcome }) => outcome !== "running");
-    if (first === undefined || first.isAssertion || !isBroken(ended)) {
-      return [];
-    }
-    const detail = `every operation failed: ${exceptionText(first)}; if a retry is due after the run, raise \`duration\``;
-    return { name: `job ${name}: it succeeds`, ok: false, detail };
-  });
+/** A check appears only to fail. Any copy may get a message, so the regions count together. */
+export function jobChecks(records: readonly FunctionRecord[], context: CheckContext): readonly Check[] {
+  return [...Map.groupBy(records, ({ name }) => name)].flatMap(
+    ([name, own]) => findOwnFailures({ kind: "job", name }, own, context) ?? [],
+  );
 }
 
-/** Finds a mistake in the script that would otherwise pass. Failures of the cluster are not mistakes: only an expectation fails on them. */
-function findUnmeasured(records: readonly FunctionRecord[], recorder: RunRecorder): string | null {
+function findOwnFailures(
+  subject: Pick<FailureSubject, "kind" | "name">,
+  records: readonly FunctionRecord[],
+  { expectations, recorder }: CheckContext,
+): Check | undefined {
+  const failures = records.flatMap(({ ownFailures }) => ownFailures);
+  const failed = sumOf(records, ({ operations }) => countOf(operations, "failed"));
+  return findOwnFailureCheck({ ...subject, failures, failed }, expectations, recorder);
+}
+
+/** Such a function would pass every bound on its latency. */
+function findNoCalls(name: string, records: readonly FunctionRecord[]): Check | undefined {
   const started = records.filter(({ operations }) => operations.length > 0);
-  const broken = started.filter((record) => isBroken(examinedOf(record, recorder)));
-  if (broken.length > 0) {
-    return `every operation in ${formatList(broken.map(({ region }) => region))} failed, and failed calls do not explain that`;
-  }
+  const detail = "it made no call on the cluster: use the client that it is given, or openKv() without an address";
   return started.length > 0 && started.every(({ hasUsedCluster }) => !hasUsedCluster)
-    ? "it made no call on the cluster: use the client that it is given, or openKv() without an address"
-    : null;
-}
-
-function isBroken(operations: readonly FunctionOperation[]): boolean {
-  const unexplained = operations.filter((it) => it.outcome === "failed" && it.errorCode === null);
-  return countOf(operations, "succeeded") === 0 && 2 * unexplained.length > operations.length;
+    ? { name: `function ${name}: it runs on the cluster`, ok: false, detail }
+    : undefined;
 }
 
 /** The operations of the recorded phases, or all if it has none there. A success in the warm-up says nothing about the results. */

@@ -175,7 +175,9 @@ test.for([
     const expectation = expectationSchema.parse(wanted);
     expect(verifyExpectation(expectation, MEASURED).ok).toBe(false);
     const check = verifyExpectation(expectation, { ...MEASURED, busy: BUSY });
-    expect([check.ok, check.notJudged]).toEqual(isExcused ? [true, BUSY] : [false, undefined]);
+    expect([check.ok, check.notJudged]).toEqual(
+      isExcused ? [true, `${BUSY}; --on sim does not depend on that`] : [false, undefined],
+    );
   },
 );
 

@@ -1,7 +1,7 @@
 // What the operations of one function did in one region. Mutable; written during the load, and read once by the report.
 import type { ErrorCode, Region } from "@kvorum/base";
 import type { FunctionException } from "@kvorum/report";
-import type { FollowedRedirects } from "@kvorum/script-host";
+import type { DescribedException, FollowedRedirects } from "@kvorum/script-host";
 import { EXCEPTION_KINDS_MAX } from "../limits.ts";
 
 /** The most calls of which each began after the previous one had ended. Calls are added in the order of their ends. */
@@ -37,8 +37,12 @@ export class FunctionOperation {
   redirects: readonly FollowedRedirects[] = [];
   /** Of the latest call that the cluster failed, or the reason why the operation was not started. */
   errorCode: ErrorCode | null = null;
+  /** Of the latest poll of a watch, if it failed. The SDK retries it, so it explains only a failure that occurs meanwhile. */
+  pollErrorCode: ErrorCode | null = null;
   /** Of the latest call that failed. */
   failedCallPlace: string | null = null;
+  /** Why it failed; null if it has not, or if that has a check of its own, as an assertion and an uncaught error do. */
+  exception: DescribedException | null = null;
 
   constructor(intendedAtMs: number) {
     this.intendedAtMs = intendedAtMs;
@@ -59,8 +63,20 @@ export class FunctionOperation {
     if (this.outcome === "running") {
       this.durationMs = atMs - this.intendedAtMs;
     }
+    if (outcome === "failed") {
+      this.errorCode ??= this.pollErrorCode;
+    }
     this.outcome = this.outcome === "failed" ? "failed" : outcome;
   }
+}
+
+/** An operation that failed although none of its calls did. */
+export interface OwnFailure {
+  readonly region: Region;
+  readonly intendedAtMs: number;
+  readonly exception: DescribedException;
+  /** Its statuses of 500 or more. */
+  readonly serverErrors: readonly number[];
 }
 
 interface CallResult {
@@ -102,6 +118,14 @@ export class FunctionRecord {
   /** The first of each kind and place, in the order in which they occurred. */
   get exceptions(): readonly FunctionException[] {
     return [...this.#exceptions.values()];
+  }
+
+  get ownFailures(): readonly OwnFailure[] {
+    return this.operations.flatMap(({ intendedAtMs, exception, errorCode, statuses }) =>
+      exception === null || errorCode !== null
+        ? []
+        : { region: this.region, intendedAtMs, exception, serverErrors: statuses.filter((it) => it >= 500) },
+    );
   }
 
   begin(intendedAtMs: number): FunctionOperation {

@@ -1,7 +1,7 @@
 // Records every call of a script's clients, whether its play or a function workload made it. The acknowledgement of a commit always
 // goes to the durability check. The latency or the failure goes to the calling task, which decides how it counts.
 
-import { type ClientId, mustExist, type Region } from "@kvorum/base";
+import { type ClientId, isTransient, mustExist, type Region } from "@kvorum/base";
 import type { ClusterClock } from "@kvorum/cluster";
 import { QUEUE_BACKOFF_MS_DEFAULT, versionstampToHex } from "@kvorum/keyspace";
 import type { DeliveryId, Operation, Outcome } from "@kvorum/kv";
@@ -41,9 +41,15 @@ export class CallRecorder implements CallSink {
   /** The backoff schedules of the messages that differ from the default, by the job's id. A delivery does not include its schedule. */
   readonly #backoffs = new Map<string, readonly number[]>();
   readonly #handlerTasks = new WeakSet<Task>();
+  #hasFailedCall = false;
 
   constructor(options: CallRecorderOptions) {
     this.#options = options;
+  }
+
+  /** Whether the cluster has failed any call of the script. */
+  get hasFailedCall(): boolean {
+    return this.#hasFailedCall;
   }
 
   /** Adds the call to its region's latencies. It is not an operation. */
@@ -83,6 +89,8 @@ export class CallRecorder implements CallSink {
         }
         return host.serve(async () => {
           const outcome = await roundTrip();
+          // A poll also fails when its caller cancels it.
+          task?.calls.pollEnded?.(outcome.kind === "failed" && isTransient(outcome.code) ? outcome.code : null);
           if (operation.kind === "queue" && operation.step.kind === "take" && outcome.kind === "queue") {
             taken.set(call, [...outcome.deliveries]);
           }
@@ -162,6 +170,10 @@ export class CallRecorder implements CallSink {
       const { datacentersDurable } = outcome;
       versionstamp = versionstampToHex(outcome.versionstamp);
       writes.add({ versionstamp, datacentersDurable, clientId: clientId(), region, sentAtMs, ackedAtMs: endedAtMs });
+    }
+    if (outcome.kind === "failed" && outcome.code !== "closed" && outcome.code !== INVALID_CALL) {
+      this.#hasFailedCall = true;
+      sink.failed?.(outcome.code);
     }
     if (isCounted(operation, outcome)) {
       const levelKind = operation.kind === "commit" ? "write" : (`${operation.consistency.level}Read` as const);

@@ -117,7 +117,11 @@ export class FunctionRunner implements FunctionPort {
       }
       this.#running.delete(end);
       if (exception !== null && !(isOverdue && operation.outcome === "failed")) {
-        this.#fail(record, operation, exception);
+        const isFirst = operation.outcome !== "failed";
+        const placed = this.#fail(record, operation, exception);
+        if (isFirst && !hasCrashed && !exception.isAssertion) {
+          operation.exception = placed;
+        }
       }
       resolve();
     };
@@ -146,6 +150,12 @@ export class FunctionRunner implements FunctionPort {
     const calls: CallSink = {
       polled: () => {
         record.hasUsedCluster = true;
+      },
+      pollEnded: (code) => {
+        operation.pollErrorCode = code;
+      },
+      failed: (code) => {
+        operation.errorCode = code;
       },
       calledPrivateStore: () => {
         record.hasUsedPrivateStore = true;
@@ -180,26 +190,26 @@ export class FunctionRunner implements FunctionPort {
     await promise;
   }
 
-  #fail(record: FunctionRecord, operation: FunctionOperation, exception: DescribedException): void {
+  /** @returns the exception with its place */
+  #fail(record: FunctionRecord, operation: FunctionOperation, exception: DescribedException): DescribedException {
     const { clock, recorder } = this.#options;
-    const { intendedAtMs, errorCode, outcome } = operation;
+    const { intendedAtMs, outcome } = operation;
     const endedAtMs = clock.nowMs();
     const sample = { region: record.region, kind: null, intendedAtMs, endedAtMs };
+    operation.end(endedAtMs, "failed");
     if (outcome === "succeeded") {
       recorder.record({ ...sample, code: null, operations: -1 });
     }
     if (outcome !== "failed") {
-      recorder.failed(sample, errorCode ?? "function_failed");
+      recorder.failed(sample, operation.errorCode ?? "function_failed");
     }
-    operation.end(endedAtMs, "failed");
     // The error of a list's batch has no frame of the application.
-    record.addException(
-      { ...exception, place: exception.place ?? operation.failedCallPlace },
-      {
-        atMs: intendedAtMs - recorder.originAtMs,
-        isRecorded: recorder.isRecorded(intendedAtMs),
-      },
-    );
+    const placed = { ...exception, place: exception.place ?? operation.failedCallPlace };
+    record.addException(placed, {
+      atMs: intendedAtMs - recorder.originAtMs,
+      isRecorded: recorder.isRecorded(intendedAtMs),
+    });
+    return placed;
   }
 }
 

@@ -21,11 +21,20 @@ export class Measurement implements CallSink {
   /** Null once the measurement has ended. */
   #calls: Call[] | null = [];
   #started = 0;
+  #hasFailedCall = false;
 
   /** @param outer receives the measurement, and the calls that it does not replace */
   constructor(label: Label, outer: CallSink) {
     this.#label = label;
     this.#outer = outer;
+  }
+
+  get hasFailedCall(): boolean {
+    return this.#hasFailedCall;
+  }
+
+  failed(): void {
+    this.#hasFailedCall = true;
   }
 
   started(): void {

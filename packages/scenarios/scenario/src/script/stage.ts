@@ -1,6 +1,14 @@
 // The API of a TypeScript scenario's `play` function. It runs alongside the workloads from the start of the load, and
 // its calls, counts and checks go into the same report.
-import { createPrng, type ErrorCode, escapeControls, KvorumError, type Prng, type Region } from "@kvorum/base";
+import {
+  createPrng,
+  type ErrorCode,
+  escapeControls,
+  isTransient,
+  KvorumError,
+  type Prng,
+  type Region,
+} from "@kvorum/base";
 import type { Cluster, ClusterKv, ClusterNodeStatus, FaultAction, FaultEffect } from "@kvorum/cluster";
 import { OPERATION_KINDS, type OperationKind } from "@kvorum/measurements";
 import type { Check } from "@kvorum/report";
@@ -13,6 +21,7 @@ import {
   TaskRequests,
 } from "@kvorum/script-host";
 import { resolveClientRegion, type Topology } from "@kvorum/wan";
+import type { OwnFailure } from "../recording/function-record.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { FaultInput } from "../schema/timeline-schema.ts";
 import type { Timeline } from "../timeline/timeline.ts";
@@ -69,6 +78,8 @@ export type Play = (stage: Stage) => Promise<void>;
 export interface StageNotes {
   readonly counts: Map<string, number>;
   readonly checks: Check[];
+  /** Of its measurements. */
+  readonly ownFailures: OwnFailure[];
 }
 
 export interface StageParts {
@@ -150,7 +161,8 @@ async function measure<T>(
   host.waits?.check(task);
   // A measurement within another counts by itself.
   const outer = task.calls instanceof Measurement ? playTask.calls : task.calls;
-  const measurement = new Measurement({ region, kind, intendedAtMs: clock.nowMs() }, outer);
+  const intendedAtMs = clock.nowMs();
+  const measurement = new Measurement({ region, kind, intendedAtMs }, outer);
   const requests = new TaskRequests(
     (late) => host.otherRequests.add(late),
     (task.requests ?? host.otherRequests).inFlight,
@@ -167,8 +179,10 @@ async function measure<T>(
     result = await pending;
     const failure = await host.run(own, () => requests.finish(undefined));
     code = failure === null ? null : "function_failed";
-    // A measurement has no row in which the exception of a handler could appear.
-    if (failure?.place) {
+    if (failure !== null && !failure.isAssertion && !measurement.hasFailedCall) {
+      notes.ownFailures.push({ region, intendedAtMs, exception: failure, serverErrors: [] });
+    } else if (failure?.place) {
+      // A measurement has no row in which the exception of a handler could appear.
       host.otherRequests.add(failure);
     }
   } catch (thrown) {
@@ -177,6 +191,9 @@ async function measure<T>(
       throw thrown;
     }
     code = thrown.code;
+    if (!measurement.hasFailedCall && !isTransient(code)) {
+      notes.ownFailures.push({ region, intendedAtMs, exception: describeException(thrown), serverErrors: [] });
+    }
   }
   host.waits?.check(own);
   const text = measurement.end(clock.nowMs(), code);

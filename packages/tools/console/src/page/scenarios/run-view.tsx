@@ -121,5 +121,5 @@ function byOutcome(a: Check, b: Check): number {
 
 /** Duplicated from @kvorum/scenario, since importing it would load the runner into the page. */
 function outcomeOf({ ok, notJudged }: Check): keyof typeof OUTCOMES {
-  return notJudged === undefined ? (ok ? "holds" : "failed") : "not_judged";
+  return ok ? (notJudged === undefined ? "holds" : "not_judged") : "failed";
 }
