@@ -28,9 +28,12 @@ interface Layout {
   readonly columns: number;
 }
 
-const NUMBER = /^(\d+(?:([.,])\d+)?)\s*(?:ms)?$/i;
+/** Captures the whole part, the decimal mark and the fraction. A thousands separator is certain only before the other mark: 1,190.5. */
+const NUMBER = /^(\d+|[1-9]\d{0,2},\d{3}(?=\.)|[1-9]\d{0,2}\.\d{3}(?=,))(?:([.,])(\d+))?\s*(?:ms)?$/i;
+const NOTES_LABEL = /^(?:note|comment|remark)s?$/i;
+const SPLIT_TIME_ADVICE = "if a thousands separator has split a time, remove it";
 /** Its comma may be a thousands separator, unless another cell has a decimal comma. */
-const THOUSANDS = /^[1-9],\d{3}(?!\d)/;
+const THOUSANDS = /^[1-9],\d{3}(?![\d.])/;
 /** Of a region. */
 const NAME_CHARACTERS_MAX = 63;
 /** How far a header is searched for above rows without a readable time. It bounds the work on a file of text. */
@@ -59,7 +62,8 @@ export function parseLatencyCsv(text: string, fileName: string, known: readonly 
   const pairs = readings.find(isPairTable);
   const { rows, entries } = pairs === undefined ? readMatrix(readings, fail) : readPairs(pairs, fail);
   const textAt = ([row, column]: Cell): string => rows[row]?.[column] ?? "";
-  const isAggregate = (cell: Cell): boolean => isAggregateLabel(textAt(cell)) && !known.includes(textAt(cell));
+  const isSkipped = (cell: Cell): boolean =>
+    (isAggregateLabel(textAt(cell)) || NOTES_LABEL.test(textAt(cell))) && !known.includes(textAt(cell));
   const labels = new Map<string, string>();
   const regionAt = (cell: Cell): string => {
     const region = labels.get(textAt(cell)) ?? regionOfLabel(textAt(cell), known, (message) => fail(cell, message));
@@ -68,13 +72,15 @@ export function parseLatencyCsv(text: string, fileName: string, known: readonly 
   };
   const given = new Map<string, { a: string; b: string; rttMs: number }>();
   let decimalMark: string | undefined;
-  const times = entries.filter((it) => !(isBlankCell(textAt(it.time)) || isAggregate(it.from) || isAggregate(it.to)));
+  const times = entries.filter((it) => !(isBlankCell(textAt(it.time)) || isSkipped(it.from) || isSkipped(it.to)));
   for (const { from, to, time } of times) {
     const cell = textAt(time);
-    const [, digits = "", mark] = NUMBER.exec(cell) ?? fail(time, `expected a time in ms, found "${cell}"`);
+    const advice = pairs === undefined ? '; a column of text needs the heading "Notes"' : "";
+    const [, whole = "", mark, fraction = ""] =
+      NUMBER.exec(cell) ?? fail(time, `expected a time in ms, found "${cell}"${advice}`);
     const a = regionAt(from);
     const b = regionAt(to);
-    const rttMs = Number(digits.replace(",", "."));
+    const rttMs = Number(`${whole.replace(/[.,]/, "")}.${fraction}`);
     decimalMark ??= mark;
     if (mark !== undefined && mark !== decimalMark) {
       fail(time, `"${cell}" is ambiguous, since another cell has "${decimalMark}" as its decimal mark`);
@@ -130,7 +136,13 @@ function regionOfLabel(label: string, known: readonly string[], refuse: (message
   if (used.length > 1) {
     refuse(`"${label}" is ambiguous; write one of ${used.join(", ")}`);
   }
-  return candidates[0] ?? (custom || refuse("expected the name of a region"));
+  return candidates[0] ?? (custom || refuse(explainMissingName(label)));
+}
+
+function explainMissingName(label: string): string {
+  return label === ""
+    ? `expected the name of a region, found an empty cell; ${SPLIT_TIME_ADVICE}`
+    : `expected the name of a region, found "${label}", which has no Latin letter; write a code such as us-east4, or a name in Latin letters`;
 }
 
 /** A cell with another delimiter in it comes from splitting at the wrong one. */
@@ -189,6 +201,12 @@ function readPairs(rows: Rows, fail: Fail): Table {
     );
   }
   const start = rows.findIndex((cells, row) => row > header && (isData(cells) || /^[-+]?\d/.test(cells[time] ?? "")));
+  // In "a,b,1,190.5" the time would read as 1 ms.
+  const columns = rows[header < 0 ? start : header]?.length ?? 0;
+  const long = rows.findIndex((cells, row) => row >= start && cells.slice(columns).some((cell) => NUMBER.test(cell)));
+  if (long >= 0) {
+    fail([long, columns], `this row has a number after the table's last column; ${SPLIT_TIME_ADVICE}`);
+  }
   return {
     rows,
     entries: [...rows.keys()].slice(start).map((row) => ({ from: [row, from], to: [row, to], time: [row, time] })),
