@@ -11,20 +11,29 @@ interface Owner {
   readonly gid: number;
 }
 
-/** As root on Linux, gives root's files in a store to the owner of its directory. Never throws. */
+/** As giveFilesToOwner, for a holder. Never throws. */
 export function returnFilesToOwner(directory: string): void {
   try {
-    // Not getuid(), for which Deno needs another permission.
-    if (
-      process.platform === "linux" &&
-      mayUseSockets() &&
-      statSync(directory).uid !== ROOT &&
-      statSync("/proc/self").uid === ROOT
-    ) {
-      visit(directory);
-    }
+    giveFilesToOwner(directory);
   } catch {
     // A file was removed meanwhile, or the file system has no owners. The holder's next check tries again.
+  }
+}
+
+/**
+ * As root on Linux, gives root's files in a directory to the owner of that directory.
+ * @param directory not a symbolic link
+ * @throws the file system's error
+ */
+export function giveFilesToOwner(directory: string): void {
+  // Not getuid(), for which Deno needs another permission.
+  if (
+    process.platform === "linux" &&
+    mayUseSockets() &&
+    statSync(directory).uid !== ROOT &&
+    statSync("/proc/self").uid === ROOT
+  ) {
+    visit(directory);
   }
 }
 
