@@ -1,7 +1,7 @@
-// Commands that set up one data directory at the same time: one succeeds, and the other changes nothing.
+// Commands that set up one data directory at the same time: they share a store; of any others, one succeeds and the other changes nothing.
 import { execFileSync } from "node:child_process";
-import { existsSync, readdirSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { loadTopology } from "@kvorum/cluster";
 import { launchCluster, linkDataDirectory } from "@kvorum/launchers";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
@@ -65,3 +65,46 @@ test("restore: a second restore is refused while the first still reads its backu
     first.kill("SIGKILL");
   }
 });
+
+const RECORD = '{"key":["user",1],"value":"Ada"}';
+
+function createFiles(directory: string, paths: readonly string[]): void {
+  for (const path of paths) {
+    mkdirSync(join(directory, path.endsWith("/") ? path : dirname(path)), { recursive: true });
+    if (!path.endsWith("/")) {
+      writeFileSync(join(directory, path), "");
+    }
+  }
+}
+
+test("import: several that start together share a new store", async () => {
+  await using workplace = new Workplace();
+  writeFileSync(join(workplace.directory, "all.ndjson"), RECORD);
+  const targets = ["a", "b", "c"].map((database) => ["--embedded", "store", "--database", database]);
+  await Promise.all(targets.map((target) => workplace.json("import", "all.ndjson", ...target)));
+  for (const target of targets) {
+    expect(await workplace.json("get", '["user",1]', ...target)).toMatchObject({ value: "Ada" });
+  }
+});
+
+test.for([[["log/"]], [["log/holder/", "lock", "identity.json.new"]]])(
+  "import: %j is a store that another command has begun to create",
+  async ([paths = []]) => {
+    await using workplace = new Workplace();
+    createFiles(join(workplace.directory, "store"), paths);
+    expect(await workplace.pipe(RECORD, "import", "--embedded", "store")).toMatchObject({ exitCode: 0 });
+  },
+);
+
+test.for([[["log/app.log"]], [["log/", "main.ts"]], [["lock"]]])(
+  "import: %j belongs to another program, and is left unchanged",
+  async ([paths = []]) => {
+    await using workplace = new Workplace();
+    const store = join(workplace.directory, "store");
+    createFiles(store, paths);
+    const before = readdirSync(store, { recursive: true });
+    const { exitCode, stderr } = await workplace.pipe(RECORD, "import", "--embedded", "store");
+    expect([exitCode, stderr]).toEqual([2, expect.stringContaining("something else")]);
+    expect(readdirSync(store, { recursive: true })).toEqual(before);
+  },
+);
