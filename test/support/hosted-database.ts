@@ -31,6 +31,8 @@ const SNAPSHOT_READ = protobuf
   .lookupType("com.deno.kv.datapath.SnapshotRead");
 /** A SnapshotReadOutput with the status SR_READ_DISABLED. */
 const READS_DISABLED = Buffer.from([0x40, 2]);
+/** Resets read_is_strongly_consistent, as if the server did not know the field. */
+const NOT_STRONG = Buffer.from([0x20, 0]);
 
 interface Engine {
   open(path: string, inMemory: undefined, debug: boolean): number;
@@ -40,10 +42,12 @@ interface Engine {
 
 export class HostedDatabase implements AsyncDisposable {
   readonly requests: { readonly path: string; readonly authorization: string | undefined }[] = [];
-  /** Called before each read, with its number from 0 and the first key of its range. */
-  onRead: (read: number, start: Buffer) => Promise<Disturbance | undefined> | Disturbance | undefined = () => undefined;
+  /** Called before each read, with its number from 0 and the number of records that it asks for. */
+  onRead: (read: number, limit: number) => Promise<Disturbance | undefined> | Disturbance | undefined = () => undefined;
   /** Answers a request in the database's place, if it returns true. */
   intercept: (request: IncomingMessage, response: ServerResponse) => boolean = () => false;
+  /** The only one that it speaks. */
+  version: 1 | 3 = 3;
   /** Replaces fields of the metadata. */
   metadata: object = {};
   readonly #engine = createRequire(import.meta.url)(ENGINE_PACKAGE) as Engine;
@@ -94,6 +98,8 @@ export class HostedDatabase implements AsyncDisposable {
       await this.#read(request, response, body);
     } else if (headers.authorization !== `Bearer ${SOURCE_TOKEN}`) {
       send(response, 401, `invalid token: ${headers.authorization}`);
+    } else if (!JSON.parse(`${body}`).supportedVersions.includes(this.version)) {
+      send(response, 400, "no common version");
     } else if (path === PATH) {
       send(response, 200, JSON.stringify(this.#metadata()), "application/json");
     } else {
@@ -103,7 +109,7 @@ export class HostedDatabase implements AsyncDisposable {
 
   #metadata(): object {
     return {
-      version: 3,
+      version: this.version,
       databaseId: DATABASE_ID,
       endpoints: [
         { url: "/stale", consistency: "eventual" },
@@ -118,19 +124,23 @@ export class HostedDatabase implements AsyncDisposable {
   async #read({ headers }: IncomingMessage, response: ServerResponse, body: Buffer): Promise<void> {
     const { ranges } = SNAPSHOT_READ.toObject(SNAPSHOT_READ.decode(body), { defaults: true });
     const number = this.#reads++;
-    const disturbance = await this.onRead(number, ranges[0].start);
+    const disturbance = await this.onRead(number, ranges[0].limit);
     this.#tokens += disturbance === "token expired" ? 1 : 0;
     if (headers.authorization !== `Bearer data-token-${this.#tokens}`) {
       return send(response, 401, "the token has expired");
     }
-    if (headers["x-denokv-database-id"] !== DATABASE_ID || headers["x-denokv-version"] === undefined) {
+    const hasId =
+      this.version === 1
+        ? headers["x-transaction-domain-id"] === DATABASE_ID
+        : headers["x-denokv-database-id"] === DATABASE_ID && headers["x-denokv-version"] !== undefined;
+    if (!hasId) {
       return send(response, 400, "Invalid database id.");
     }
     if (disturbance === "short page") {
       ranges[0].limit = 1 + ((number * 37) % ranges[0].limit);
     }
     const page = await this.#engine.snapshotRead(this.#database, SNAPSHOT_READ.encode({ ranges }).finish(), false);
-    respond(response, page, disturbance);
+    respond(response, this.version === 1 ? Buffer.concat([page, NOT_STRONG]) : page, disturbance);
   }
 }
 

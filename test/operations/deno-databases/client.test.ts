@@ -46,6 +46,56 @@ function answerFirst(count: number, ending: string, answer: (...args: Parameters
   };
 }
 
+test("it asks for fewer records until a page arrives, and then for more again", async () => {
+  await project.inDeno(
+    "source.db",
+    "const a = kv.atomic(); for (let i = 4; i <= 1000; i++) a.set([i], i); await a.commit()",
+  );
+  const limits: number[] = [];
+  hosted.onRead = (read, limit) => (limits.push(limit) && limit > 100 && read < 10 ? "cut body" : undefined);
+  expect(await countRecords()).toBe(1_000);
+  expect(limits.slice(0, 4)).toEqual([500, 250, 125, 63]);
+  expect(limits.at(-1)).toBeGreaterThan(100);
+});
+
+test("it ends on a link that carries one record at a time, and keeps full pages on a healthy one", async () => {
+  const limits = new Set<number>();
+  hosted.onRead = (_, limit) => void limits.add(limit);
+  expect([await countRecords(), limits]).toEqual([3, new Set([500])]);
+  hosted.onRead = (_, limit) => (limit > 1 ? "cut body" : undefined);
+  expect(await countRecords()).toBe(3);
+});
+
+test("it reads from a server that speaks only version 1", async () => {
+  hosted.version = 1;
+  expect([await countRecords(), pausesMs]).toEqual([3, []]);
+});
+
+test.for([301, 302, 303, 307, 308])(
+  "it follows a %i within the origin, and resolves the endpoint there",
+  async (status) => {
+    answerFirst(1, "/old", (_, response) =>
+      response.writeHead(status, { location: new URL(hosted.url).pathname }).end(),
+    );
+    hosted.metadata = { endpoints: [{ url: "../../../data", consistency: "strong" }] };
+    expect(await countRecords(30_000, `${hosted.origin}/a/b/c/d/e/old`)).toBe(3);
+  },
+);
+
+test("it stops at a loop of redirects", async () => {
+  answerFirst(100, "/connect", (_, response) => response.writeHead(307, { location: hosted.url }).end());
+  await expect(countRecords()).rejects.toThrow("redirects more than 10 times");
+});
+
+test.for([400, 401, 402, 403, 404, 409, 429])("it shows the whole message of a %i, in both steps", async (status) => {
+  const message = `The read quota of this month is used up. ${"See your plan. ".repeat(10)}Or wait.`;
+  for (const path of ["/connect", "/snapshot_read"]) {
+    answerFirst(100, path, (_, response) => send(response, status, message));
+    await expect(countRecords()).rejects.toThrow(`HTTP ${status}, ${message}`);
+  }
+  await expect(countRecords()).rejects.toMatchObject({ remedy: expect.not.stringContaining("token") });
+});
+
 test("it backs off, and gives up on a source that stays down", async () => {
   hosted.onRead = () => "503";
   await expect(countRecords()).rejects.toMatchObject({

@@ -45,6 +45,17 @@ test("import: through a symbolic link, it finds the records that are only in SQL
   expect(await project.json("import", "--from-deno", "link", ...STORE)).toMatchObject({ records: 1 });
 });
 
+test("import: a file with a queue message gives exit code 1, and one without gives 0", async () => {
+  const project = new Project();
+  await project.inDeno("source.db", 'await kv.set(["a"], 1)');
+  expect(await project.json("import", "--from-deno", "source.db", ...STORE)).toEqual({ ok: true, records: 1 });
+  await project.inDeno("source.db", 'await kv.enqueue("mail", { delay: 86_400_000 })');
+  expect(await project.run("import", "--from-deno", "source.db", ...STORE)).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringMatching(/^1 record imported\n1 queue message not imported/),
+  });
+});
+
 test("import: stops counting in a large target, and says so", async () => {
   const project = new Project();
   await importText(project, lines(102_000));
@@ -124,7 +135,14 @@ test("a protected cluster: a token that cannot read still imports, and HTTPS nee
 
   const project = new Project();
   project.token = cluster.access.accessToken;
-  const words = ["import", "--from-deno", `https://${cluster.addressOf("one", "httpPort")}`, ...STORE];
+  const words = [
+    "import",
+    "--from-deno",
+    `https://${cluster.addressOf("one", "httpPort")}`,
+    "--expire-in",
+    "none",
+    ...STORE,
+  ];
   expect(await project.run(...words)).toMatchObject({ exitCode: 3, stderr: expect.stringContaining("certificate") });
   vi.stubEnv("NODE_EXTRA_CA_CERTS", cluster.path("secrets", "ca.crt"));
   expect(await project.json(...words)).toMatchObject({ records: 1, verified: true });

@@ -27,27 +27,46 @@ beforeEach(async ({ skip }) => {
   onTestFinished(() => hosted[Symbol.asyncDispose]());
 });
 
-const importUrl = (...words: string[]) => project.run("import", "--from-deno", hosted.url, ...STORE, ...words);
+function wordsWith(words: readonly string[], url = hosted.url): readonly string[] {
+  const expiry = words.includes("--expire-in") ? [] : ["--expire-in", "none"];
+  return ["import", "--from-deno", url, ...STORE, ...expiry, ...words];
+}
+
+const importUrl = (...words: string[]) => project.run(...wordsWith(words));
 
 /** Presses Ctrl-C during that read of the command. */
 async function interruptAt(read: number, ...words: string[]): Promise<CommandResult> {
-  const child = project.start("import", "--from-deno", hosted.url, ...STORE, ...words);
+  const child = project.start(...wordsWith(words));
   const stopAt = hosted.reads + read;
   hosted.onRead = (number) => (number === stopAt && child.kill("SIGINT") ? "503" : undefined);
   return await resultOf(child);
 }
 
-test("the summary names what did not arrive, and the notice of billing comes before the first read", async () => {
-  const child = project.start("import", "--from-deno", hosted.url, ...STORE, "--expire-in", '["sesion"]=1d');
+test("it does not start until the user has said which keys expire", async () => {
+  const result = await project.run("import", "--from-deno", hosted.url, ...STORE);
+  expect(result).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("--expire-in none") });
+  expect([hosted.requests, existsSync(project.pathOf("store"))]).toEqual([[], false]);
+});
+
+test("a prefix that no record has gives exit code 1, and no store with permanent sessions", async () => {
+  const prefixes = ['["sessio"]', '["user",7]', "[]", '["user",7,"a"]'];
+  const { exitCode, stdout } = await importUrl(...prefixes.flatMap((it) => ["--expire-in", `${it}=1d`]), "--json");
+  const unusedPrefixes = [["sessio"], ["user", 7, "a"]];
+  expect([exitCode, JSON.parse(stdout)]).toEqual([1, { ok: false, records: 0, unusedPrefixes }]);
+  expect(existsSync(project.pathOf("store"))).toBe(false);
+});
+
+test("a database without expiry arrives with --expire-in none, and the notice of billing comes before the first read", async () => {
+  const child = project.start(...wordsWith([]));
   const noticed = Promise.withResolvers<undefined>();
   child.stderr?.on("data", (text) => /bill.*twice.*--no-verify/.test(text) && noticed.resolve(undefined));
   hosted.onRead = () => noticed.promise;
   const { exitCode, stdout, stderr } = await resultOf(child);
   expect(exitCode).toBe(0);
   expect(stderr).toMatch(/records imported so far\n.*records compared so far/s);
-  expect(stdout).toMatch(/^1600 records imported\nKV Connect carries no expiry times/);
+  expect(stdout).toMatch(/^1600 records imported\nfirst key part/);
   expect(stdout).toMatch(/\[ 'session' \] +600 +0 +600\n\[ 'user' \] +1000 +0 +1000\n/);
-  expect(stdout).toMatch(/no record has the prefix \[ 'sesion' \].*cannot read queues.*source unchanged/s);
+  expect(stdout).toMatch(/cannot read queues.*source unchanged/s);
   expect(hosted.reads).toBe(2 * READS_PER_SCAN);
   expect(readdirSync(project.directory).filter((name) => name.includes("position"))).toEqual([]);
 });
@@ -88,7 +107,8 @@ test("a target with records is refused before any is read, and another database 
 
 test("--resume reads only the rest, counts all records, and no file has the token", async () => {
   const expiry = ["--expire-in", '["session"]=1d'];
-  expect(await interruptAt(2, ...expiry)).toMatchObject({
+  // The first read checks the prefix.
+  expect(await interruptAt(3, ...expiry)).toMatchObject({
     exitCode: 1,
     stdout: "interrupted after 1000 records; continue with --resume\n",
   });
@@ -134,17 +154,26 @@ test("a source that stops answering ends the import with the advice to resume, w
   expect(await importUrl("--resume")).toMatchObject({ exitCode: 0 });
 });
 
+test("a used-up quota ends the import with the source's message and the advice to resume, which then works", async () => {
+  hosted.intercept = ({ url }, response) =>
+    hosted.reads === 2 && url === "/data/snapshot_read" && send(response, 403, "quota used up") === undefined;
+  const { exitCode, stderr } = await importUrl();
+  expect([exitCode, stderr]).toEqual([2, expect.stringMatching(/quota used up.*1000 records imported.*--resume/s)]);
+  hosted.intercept = () => false;
+  expect(await importUrl("--resume")).toMatchObject({ exitCode: 0 });
+});
+
 test("a wrong token, a wrong id and another kind of server each get their cause, and create no store", async () => {
   const causeOf = async (url: string, token = SOURCE_TOKEN): Promise<string> => {
     project.token = token;
-    const { exitCode, stdout, stderr } = await project.run("import", "--from-deno", url, ...STORE, "--json");
+    const { exitCode, stdout, stderr } = await project.run(...wordsWith(["--json"], url));
     expect([exitCode, existsSync(project.pathOf("store"))]).toEqual([2, false]);
     expect(stdout + stderr).not.toMatch(/secret/);
     return stderr;
   };
   expect(await causeOf(hosted.url, "")).toContain("needs a token in DENO_KV_ACCESS_TOKEN");
-  expect(await causeOf(hosted.url, "wrong-secret")).toContain("rejects the token");
-  expect(await causeOf(hosted.url.replace("0001/", "0002/"))).toMatch(/names no database.*check the database's id/s);
+  expect(await causeOf(hosted.url, "wrong-secret")).toMatch(/rejects the token.*invalid token.*\/v2/s);
+  expect(await causeOf(hosted.url.replace("0001/", "0002/"))).toMatch(/database not found.*check the database's id/s);
   hosted.intercept = (_, response) => send(response, 200, "<h1>Welcome</h1>", "text/html") === undefined;
   expect(await causeOf(`${hosted.origin}/?t=${SOURCE_TOKEN}`)).toContain("is not a KV Connect URL");
 });

@@ -15,6 +15,8 @@ import { resultOf } from "../../support/run-process.ts";
 import { type Contents, Project } from "./project.ts";
 
 const SEEDS = seedsOf("KVORUM_DATABASE_SEEDS", "1..4");
+/** The first part "session", in hex. FF after its end would make it a longer string. */
+const SESSION_KEY = /^0273657373696F6E00(?!FF)/;
 const WEEK_MS = 7 * 86_400_000;
 /** Each failed read costs a pause in real time. */
 const FAILURES_MAX = 5;
@@ -46,9 +48,12 @@ test.for(SEEDS)("seed %i: a database arrives from a file, and returns to Deno wi
   const { messages } = await project.generate("source.db", seed);
   const route = seed % 3;
   const first = route === 0 ? "store" : "first";
-  const imported = await project.json("import", "--from-deno", "source.db", "--embedded", first);
+  const imported = await project.run("import", "--from-deno", "source.db", "--embedded", first, "--json");
   const rows = project.rowsOf("source.db");
-  expect(imported).toEqual({ ok: true, records: rows.stored.length, ...(messages > 0 && { queueMessages: messages }) });
+  const records = rows.stored.length;
+  expect([imported.exitCode, JSON.parse(imported.stdout)]).toEqual(
+    messages === 0 ? [0, { ok: true, records }] : [1, { ok: false, records, queueMessages: messages }],
+  );
   if (route > 0) {
     await project.json("export", "all.ndjson", "--embedded", first);
     const text = route === 1 ? "" : readFileSync(project.pathOf("all.ndjson"), "utf8");
@@ -74,15 +79,18 @@ interface Summary {
 async function importByUrl(project: Project, random: Prng): Promise<Summary> {
   copyFileSync(project.pathOf("source.db"), project.pathOf("hosted.db"));
   await using hosted = await HostedDatabase.start(project.pathOf("hosted.db"));
-  const words = ["import", "--from-deno", hosted.url, "--embedded", "store", "--expire-in", '["session"]=7d', "--json"];
+  const hasSessions = project.rowsOf("source.db").stored.some((row) => SESSION_KEY.test(`${row}`));
+  const expiry = hasSessions ? '["session"]=7d' : "none";
+  const words = ["import", "--from-deno", hosted.url, "--embedded", "store", "--expire-in", expiry, "--json"];
   const disturb = createDisturber(random);
   let stops = random.integer(0, 2);
   for (let resume: string[] = []; ; resume = ["--resume"]) {
     const child = project.start(...words, ...resume);
-    // The first read may precede the first write, and there would be nothing to resume.
-    const stopAt = stops-- > 0 ? hosted.reads + random.integer(1, 7) : -1;
-    hosted.onRead = (read) => {
-      if (read === stopAt) {
+    // The first page may precede the first write, and there would be nothing to resume. The check of a prefix reads one record before that.
+    const stopAt = stops-- > 0 ? random.integer(1, 7) : -1;
+    let pages = 0;
+    hosted.onRead = (_, limit) => {
+      if (limit > 1 && pages++ === stopAt) {
         child.kill(random.float() < 0.5 ? "SIGINT" : "SIGKILL");
         return "503";
       }

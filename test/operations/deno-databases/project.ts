@@ -12,6 +12,8 @@ import { type CommandResult, resultOf, runProcess } from "../../support/run-proc
 
 const BUILT = join(process.env.KVORUM_CHECKOUT ?? REPOSITORY_DIRECTORY, "packages", "kvorum", "dist");
 const DENO = join(REPOSITORY_DIRECTORY, "node_modules", ".bin", "deno");
+/** The machine's own proxy must not get a test's requests. */
+const WITHOUT_PROXY = { HTTPS_PROXY: undefined, https_proxy: undefined, NO_PROXY: undefined, no_proxy: undefined };
 
 /** What Deno finds in a database, in the order of the keys. */
 export interface Contents {
@@ -27,13 +29,15 @@ export interface Contents {
 export class Project {
   readonly directory: string = createTestDirectory();
   token: string | undefined = SOURCE_TOKEN;
+  /** Added to the environment of kvorum's commands. */
+  variables: NodeJS.ProcessEnv = {};
 
   pathOf(name: string): string {
     return join(this.directory, name);
   }
 
   start(...words: readonly string[]): ChildProcess {
-    const env = { ...process.env, DENO_KV_ACCESS_TOKEN: this.token };
+    const env = { ...process.env, ...WITHOUT_PROXY, ...this.variables, DENO_KV_ACCESS_TOKEN: this.token };
     return spawn(process.execPath, [join(BUILT, "kvorum.js"), ...words], { cwd: this.directory, env });
   }
 

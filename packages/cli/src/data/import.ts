@@ -86,6 +86,12 @@ function findUrl(file: string, { fromDeno = "", expireIn, verify }: ImportOption
   if (file !== STDIN) {
     throw new KvorumError("invalid_argument", `one input at a time: found ${file} and --from-deno with a URL`);
   }
+  if (expireIn === undefined) {
+    const text = "--from-deno: KV Connect carries no expiry times, so sessions and the like would become permanent";
+    throw new KvorumError("invalid_argument", text, {
+      remedy: `search your code and its libraries for expireIn, and name each such prefix, as in --expire-in '["sessions"]=30d'; if no key expires, add --expire-in none`,
+    });
+  }
   return fromDeno;
 }
 
@@ -174,7 +180,7 @@ async function run<Position extends { readonly records: number }>(
   await memory?.writer.remove();
   const cut = input.form() === "cut";
   const ending = cut ? `, and ${name} ends in the middle: its export was interrupted` : "";
-  return reportFindings(!cut, [
+  return reportFindings(!cut && messages === 0, [
     { fields: { records, ...(cut ? { cut } : {}) }, text: `${counted(records, "record")} imported${ending}\n` },
     await describeOthers(target),
     describeMessages(messages, { isExport: input.form() !== "plain" }),
@@ -204,6 +210,6 @@ function describeMessages(queueMessages: number, { isExport }: { readonly isExpo
   if (isExport) {
     return { fields: {}, text: "an export has no queue messages: any that its source had stay there\n" };
   }
-  const text = `${counted(queueMessages, "queue message")} left behind: let the Deno program empty its queue, and import into an empty target\n`;
+  const text = `${counted(queueMessages, "queue message")} not imported: to lose none, let the Deno program empty its queue, and import into an empty target\n`;
   return queueMessages === 0 ? NO_FINDING : { fields: { queueMessages }, text };
 }

@@ -12,9 +12,18 @@ test("--expire-in: takes prefixes as JSON or as the summary prints them, and the
   ]);
 });
 
-test.for([["30d"], ['["a"]=30'], ['["a"]=0s'], ['["a"=1d'], ['["a"]=1d', "[ 'a' ]=2d"]])(
-  "--expire-in: %j is a usage error",
-  (words) => {
-    expect(() => parse(...words)).toThrow(expect.objectContaining({ code: "commander.invalidArgument" }));
-  },
-);
+test("--expire-in: none is an answer without prefixes", () => {
+  expect([parse(), parse("none")]).toEqual([undefined, []]);
+});
+
+test.for([
+  ["none", '["a"]=1d'],
+  ['["a"]=1d', "none"],
+  ["30d"],
+  ['["a"]=30'],
+  ['["a"]=0s'],
+  ['["a"=1d'],
+  ['["a"]=1d', "[ 'a' ]=2d"],
+])("--expire-in: %j is a usage error", (words) => {
+  expect(() => parse(...words)).toThrow(expect.objectContaining({ code: "commander.invalidArgument" }));
+});

@@ -16,8 +16,14 @@ export const IMPORT_SOURCE_EPOCH_MAX = 0xf000;
 export const IMPORT_OTHER_RECORDS_MAX = 100_000;
 /** The first key parts that a summary lists: more than an application has kinds of record. Ids as first parts are countless. */
 export const IMPORT_PREFIXES_MAX = 100;
-/** Records per read from a KV Connect server: what Deno's own `list` asks for at most. */
+/** Records per read from a KV Connect server: what Deno's own `list` asks for at most. A failed read halves it, down to 1 within its attempts. */
 export const REMOTE_PAGE_RECORDS = 500;
+/** Each page that arrives lets the next grow by this factor. On a link that is too slow, about one read in eight then fails. */
+export const REMOTE_PAGE_GROWTH = 1.1;
+/** Redirects of one metadata exchange. More than these are taken for a loop. */
+export const REMOTE_REDIRECTS_MAX = 10;
+/** Of such a server's error message: enough for a few sentences with a link. */
+export const REMOTE_MESSAGE_CHARACTERS_MAX = 500;
 /** A response of such a server, in bytes: a page of the largest records has 34 MB. */
 export const REMOTE_RESPONSE_BYTES_MAX: number = 64 * 1024 * 1024;
 /** Attempts at one request to it. Their pauses add up to 46 s, which outlasts a restart. */

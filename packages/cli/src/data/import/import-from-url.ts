@@ -5,6 +5,7 @@ import { isDeepStrictEqual } from "node:util";
 import {
   compareWithSource,
   type Differences,
+  findUnusedPrefixes,
   type PrefixCount,
   parseSource,
   RemoteDatabase,
@@ -59,13 +60,21 @@ export async function importFromUrl(
   url: string,
   options: UrlImportOptions,
 ): Promise<CommandReport> {
-  const { signal, timeout: timeoutMs } = options;
+  const { signal, timeout: timeoutMs, resume = false, verify, expireIn = [] } = options;
   const source = parseSource(url, environment.DENO_KV_ACCESS_TOKEN);
   const onRetry = (problem: string, pauseMs: number): void =>
     context.progress.show(`retrying in ${formatExactMs(pauseMs)}: ${problem}`);
   try {
-    // First, so that a wrong URL or token creates no store.
+    // First, so that a wrong URL, token or prefix creates no store.
     const remote = await RemoteDatabase.connect({ source, timeoutMs, signal, onRetry });
+    const scans = verify ? "twice: to copy it, and to compare the copy. --no-verify skips the second scan" : "once";
+    context.progress.clear();
+    context.stderr.write(`The source may bill reads. This import reads every record ${scans}.\n`);
+    // The first run has checked the prefixes, and their keys may have expired since.
+    const unused = await findUnusedPrefixes(remote, resume ? [] : expireIn.map(({ prefix }) => prefix));
+    if (unused.length > 0) {
+      return reportUnusedPrefixes(unused);
+    }
     return await withImportTarget(context, options, (target) => {
       const hash = createHash("sha256").update(JSON.stringify([source.url.href, target.id]));
       const input = join(context.directory, `kv-connect-${hash.digest("hex").slice(0, 12)}`);
@@ -73,7 +82,7 @@ export async function importFromUrl(
     });
   } catch (error) {
     if (signal.aborted && !(error instanceof KvorumError)) {
-      return reportInterruption(0, { isResumable: options.resume === true });
+      return reportInterruption(0, { isResumable: resume });
     }
     throw error;
   }
@@ -85,9 +94,6 @@ async function copyAndCompare(context: CliContext, job: Job): Promise<CommandRep
   const { from, url } = await (resume ? readBeginning(job) : begin(job));
   const rules = expireIn.map(({ prefix, durationMs }) => ({ prefix, expireAtMs: url.startedAtMs + durationMs }));
   const copy = new RemoteImport(remote, rules, from);
-  const scans = verify ? "twice: to copy it, and to compare the copy. --no-verify skips the second scan" : "once";
-  context.progress.clear();
-  context.stderr.write(`The source may bill reads. This import reads every record ${scans}.\n`);
   if (resume && !(await copy.canResume(target.access, target.state?.lastCommit ?? "", signal))) {
     const text = "cannot resume: the target has other records than the import wrote, or the source has changed since";
     throw new KvorumError("data_mismatch", text, { remedy: EMPTY_TARGET });
@@ -141,7 +147,7 @@ async function readBeginning({ remote, target, input, options }: Job): Promise<B
     throw new KvorumError("invalid_argument", text, { remedy: EMPTY_TARGET });
   }
   if (!isDeepStrictEqual(url.expireIn, expiryWordsOf(options))) {
-    const given = url.expireIn.map((word) => `--expire-in ${shellWord(word)}`).join(" ") || "no --expire-in";
+    const given = url.expireIn.map((word) => `--expire-in ${shellWord(word)}`).join(" ") || "--expire-in none";
     throw new KvorumError("invalid_argument", `cannot resume with other expiry times: the import began with ${given}`);
   }
   await target.continueFrom(state);
@@ -177,10 +183,10 @@ async function scanAgain(context: CliContext, job: Job, copy: RemoteImport): Pro
   }
 }
 
-/** Whether time, a new token or free space can remove the cause. */
+/** Whether time, a new token, a higher quota or free space can remove the cause. */
 function isResumable(error: unknown): boolean {
   const { code } = KvorumError.from(error);
-  return isTransient(code) || code === "unauthenticated" || code === "disk_full";
+  return isTransient(code) || ["unauthenticated", "permission_denied", "disk_full"].includes(code);
 }
 
 function withResumeAdvice({ code, message, remedy, details, cause }: KvorumError): KvorumError {
@@ -199,7 +205,14 @@ function createProgress({ stderr, progress }: CliContext, verb: string): (record
   };
 }
 
-function describeExpiry({ paint }: CliContext, { prefixes, unusedPrefixes }: RemoteImport): Finding {
+function reportUnusedPrefixes(prefixes: readonly Key[]): CommandReport {
+  const text = `nothing was imported: no record of the source has the prefix ${prefixes.map((prefix) => formatKey(prefix)).join(" or ")}
+  correct that --expire-in, or leave it out; a trial with --expire-in none lists the first key parts
+`;
+  return reportFindings(false, [{ fields: { records: 0, unusedPrefixes: prefixes.map(encodeJsonValue) }, text }]);
+}
+
+function describeExpiry({ paint }: CliContext, { prefixes }: RemoteImport): Finding {
   const columns = [
     { title: "first key part", align: "left" },
     { title: "records", align: "right" },
@@ -210,13 +223,8 @@ function describeExpiry({ paint }: CliContext, { prefixes, unusedPrefixes }: Rem
     nameOf(prefix),
     ...[records, expiring, records - expiring].map(String),
   ]);
-  const lines = [
-    "KV Connect carries no expiry times: sessions and the like are now permanent, unless --expire-in named their prefix\n",
-    rows.length === 0 ? "" : formatTable(columns, rows, paint),
-    ...unusedPrefixes.map((prefix) => `warning: no record has the prefix ${formatKey(prefix)} of --expire-in\n`),
-  ];
-  const unused = unusedPrefixes.length === 0 ? {} : { unusedPrefixes: unusedPrefixes.map(encodeJsonValue) };
-  return { fields: { prefixes: prefixes.map(documentOf), ...unused }, text: lines.join("") };
+  const text = rows.length === 0 ? "" : formatTable(columns, rows, paint);
+  return { fields: { prefixes: prefixes.map(documentOf) }, text };
 }
 
 function describeScan(differences: Differences | null, verify: boolean): Finding {

@@ -1,6 +1,7 @@
 // One HTTP request to a KV Connect server, with a timeout and a limit on the response. It follows no redirect.
-import { codeOf } from "@kvorum/base";
+import { codeOf, KvorumError } from "@kvorum/base";
 import { LinkedAbortController } from "@kvorum/runtime";
+import { type Dispatcher, EnvHttpProxyAgent, fetch, type Headers } from "undici";
 import { REMOTE_RESPONSE_BYTES_MAX } from "../limits.ts";
 
 export interface Post {
@@ -9,6 +10,7 @@ export interface Post {
   readonly body: Uint8Array;
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
+  readonly dispatcher: Dispatcher;
 }
 
 export interface Answer {
@@ -27,14 +29,36 @@ export interface NoAnswer {
 
 const CUT_CODES = ["ECONNRESET", "EPIPE", "ETIMEDOUT", "EAI_AGAIN", "UND_ERR_SOCKET", "UND_ERR_CONNECT_TIMEOUT"];
 
+/**
+ * Follows HTTPS_PROXY and NO_PROXY, as Deno does. HTTP_PROXY is ignored: only loopback is read without TLS, and a proxy would see the token.
+ * @throws KvorumError invalid_argument — HTTPS_PROXY is not a URL
+ */
+export function createDispatcher(): Dispatcher {
+  try {
+    return new EnvHttpProxyAgent({ httpProxy: "" });
+  } catch {
+    // Neither the value nor the cause is shown, since they may hold a password.
+    throw new KvorumError("invalid_argument", "--from-deno: HTTPS_PROXY is not the URL of a proxy", {
+      remedy: "write it as http://HOST:PORT, or unset it",
+    });
+  }
+}
+
 /** @throws the signal's reason */
-export async function postOnce({ url, headers, body, timeoutMs, signal }: Post): Promise<Answer | NoAnswer> {
+export async function postOnce({
+  url,
+  headers,
+  body,
+  timeoutMs,
+  signal,
+  dispatcher,
+}: Post): Promise<Answer | NoAnswer> {
   const controller = new LinkedAbortController(signal);
   const timer = setTimeout(() => controller.abort(), timeoutMs);
   let hasResponded = false;
   try {
     const request = { method: "POST", headers, body: Buffer.from(body), redirect: "manual" } as const;
-    const response = await fetch(url, { ...request, signal: controller.signal });
+    const response = await fetch(url, { ...request, dispatcher, signal: controller.signal });
     hasResponded = true;
     const chunks: Uint8Array[] = [];
     let bytes = 0;
@@ -51,8 +75,7 @@ export async function postOnce({ url, headers, body, timeoutMs, signal }: Post):
     if (controller.signal.aborted) {
       return { kind: "none", problem: `no complete response within the --timeout of ${timeoutMs} ms`, isCut: true };
     }
-    // The message of fetch itself is only "fetch failed".
-    const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
+    const cause = rootCauseOf(error);
     const code = String(codeOf(cause));
     const problem = (cause instanceof Error && cause.message.trim()) || code;
     return { kind: "none", problem, isCut: hasResponded || CUT_CODES.includes(code) };
@@ -60,4 +83,9 @@ export async function postOnce({ url, headers, body, timeoutMs, signal }: Post):
     clearTimeout(timer);
     controller.unlink();
   }
+}
+
+/** The message of fetch itself is only "fetch failed", and a proxy's refusal is two causes below it. */
+function rootCauseOf(error: unknown): unknown {
+  return error instanceof Error && error.cause instanceof Error ? rootCauseOf(error.cause) : error;
 }

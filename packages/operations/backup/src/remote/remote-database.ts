@@ -5,19 +5,21 @@ import { setTimeout as delay } from "node:timers/promises";
 import { bytesToHex, compareBytes, KvorumError, successorOf } from "@kvorum/base";
 import { type EncodedValue, type KeyRange, VERSIONSTAMP_BYTES } from "@kvorum/keyspace";
 import { encodeReadRequest, findReadAnswer, type ReadEntry } from "@kvorum/kv-connect/datapath";
-import { excerpt } from "@kvorum/sdk/typed-json";
 import { z } from "zod";
 import {
   REMOTE_ATTEMPTS_MAX,
+  REMOTE_MESSAGE_CHARACTERS_MAX,
+  REMOTE_PAGE_GROWTH,
   REMOTE_PAGE_RECORDS,
+  REMOTE_REDIRECTS_MAX,
   REMOTE_REJECTIONS_MAX,
   REMOTE_RETRY_AFTER_MS_MAX,
   REMOTE_RETRY_MS,
   REMOTE_RETRY_MS_MAX,
 } from "../limits.ts";
 import { encodingFromDeno } from "../records/deno-format.ts";
-import { type Answer, postOnce } from "./post-once.ts";
-import { HEADER_WORD, resolveReadUrl, type Source, withoutSecrets } from "./source-access.ts";
+import { type Answer, createDispatcher, postOnce } from "./post-once.ts";
+import { findRedirectUrl, HEADER_WORD, resolveReadUrl, type Source, withoutSecrets } from "./source-access.ts";
 
 export interface RemoteOptions {
   readonly source: Source;
@@ -53,10 +55,11 @@ interface Transient {
 
 type Attempt<T> = { readonly ok: true; readonly value: T } | Transient;
 
-/** Version 1 does not say whether a read was strong. */
-const VERSIONS = [2, 3];
+const VERSIONS = [1, 2, 3];
+const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
 const SR_READ_DISABLED = 2;
-const URL_REMEDY = "use the URL that Deno.openKv() takes; on Deno Deploy it ends in /databases/ID/connect";
+const DEPLOY_URL = "https://api.deno.com/v2/databases/ID/connect";
+const URL_REMEDY = `use the URL that Deno.openKv() takes; on Deno Deploy it is ${DEPLOY_URL}`;
 
 const metadataSchema = z.object({
   version: z.number().refine((version) => VERSIONS.includes(version)),
@@ -68,6 +71,8 @@ const metadataSchema = z.object({
 
 export class RemoteDatabase {
   readonly #options: RemoteOptions;
+  readonly #dispatcher = createDispatcher();
+  #pageRecords = REMOTE_PAGE_RECORDS;
   /** Null: the next read begins with a metadata exchange. */
   #endpoint: Endpoint | null = null;
   /** Empty until the first exchange has succeeded. */
@@ -92,11 +97,16 @@ export class RemoteDatabase {
     return this.#databaseId;
   }
 
+  /** Reads at most one record. @throws as `connect` */
+  async hasRecords(range: KeyRange): Promise<boolean> {
+    return (await this.#retry(() => this.#read(range, 1))).length > 0;
+  }
+
   /** The records of a range by strong reads, in the order of the keys. @throws as `connect` */
   async *pages({ start, end }: KeyRange): AsyncGenerator<readonly RemoteEntry[], void> {
     for (let next = start; compareBytes(next, end) < 0; ) {
       const range = { start: next, end };
-      const page = await this.#retry(() => this.#read(range));
+      const page = await this.#retry(() => this.#readPage(range));
       const last = page.at(-1);
       // Only an empty page proves the end, since a server may limit the size of a response.
       if (last === undefined) {
@@ -117,8 +127,7 @@ export class RemoteDatabase {
       const { problem, retryAfterMs = 0, isTokenRejected = false } = result;
       rejections = isTokenRejected ? rejections + 1 : 0;
       if (rejections === REMOTE_REJECTIONS_MAX) {
-        const remedy = "check that the token in DENO_KV_ACCESS_TOKEN may read this database";
-        throw this.#error("permission_denied", `rejects the data tokens that it issues: ${problem}`, remedy);
+        throw this.#readRefusalOf(problem);
       }
       if (retryAfterMs > REMOTE_RETRY_AFTER_MS_MAX) {
         const text = `asks to wait for ${Math.ceil(retryAfterMs / 1_000)} s: ${problem}`;
@@ -140,25 +149,41 @@ export class RemoteDatabase {
     if (this.#endpoint !== null && Date.now() < this.#endpoint.expiresAtMs) {
       return { ok: true, value: this.#endpoint };
     }
-    const { url, accessToken } = this.#options.source;
-    const headers = { authorization: `Bearer ${accessToken}`, "content-type": "application/json" };
-    const answer = await this.#post(url, headers, Buffer.from(JSON.stringify({ supportedVersions: VERSIONS })));
-    if (!answer.ok) {
-      return answer;
-    }
-    if (answer.value.status !== 200) {
-      throw this.#refusalOf(answer.value);
-    }
-    this.#endpoint = this.#endpointFrom(answer.value.body.toString());
-    return { ok: true, value: this.#endpoint };
+    const exchange = await this.#exchangeMetadata();
+    this.#endpoint = exchange.ok ? exchange.value : null;
+    return exchange;
   }
 
-  #endpointFrom(text: string): Endpoint {
+  async #exchangeMetadata(): Promise<Attempt<Endpoint>> {
+    const { source } = this.#options;
+    const headers = { authorization: `Bearer ${source.accessToken}`, "content-type": "application/json" };
+    const body = Buffer.from(JSON.stringify({ supportedVersions: VERSIONS }));
+    for (let url = source.url, redirects = 0; redirects <= REMOTE_REDIRECTS_MAX; redirects++) {
+      const posted = await this.#post(url, headers, body);
+      if (!posted.ok) {
+        return posted;
+      }
+      const answer = posted.value;
+      if (answer.status === 200) {
+        return { ok: true, value: this.#endpointFrom(url, answer.body.toString()) };
+      }
+      const location = REDIRECT_STATUSES.includes(answer.status) ? answer.headers.get("location") : null;
+      const next = findRedirectUrl(url, location);
+      if (next === undefined) {
+        throw this.#refusalOf(answer);
+      }
+      url = next;
+    }
+    throw this.#error("invalid_argument", `redirects more than ${REMOTE_REDIRECTS_MAX} times in a row`, URL_REMEDY);
+  }
+
+  /** @param base the URL that has answered, after any redirect */
+  #endpointFrom(base: URL, text: string): Endpoint {
     const metadata = findMetadata(text);
     const strong = metadata?.endpoints.find(({ consistency }) => consistency === "strong");
     if (metadata === undefined || strong === undefined) {
       // The response is not quoted, since it may hold a data token.
-      const problem = `is not a KV Connect URL: its response is not the metadata of version ${VERSIONS.join(" or ")}`;
+      const problem = "is not a KV Connect URL: its response is not the metadata of version 1, 2 or 3";
       throw this.#error("invalid_argument", problem, URL_REMEDY);
     }
     const { databaseId, token, version, expiresAt } = metadata;
@@ -167,34 +192,41 @@ export class RemoteDatabase {
     }
     this.#databaseId = databaseId;
     this.#dataToken = token;
-    const url = resolveReadUrl(this.#options.source, { url: strong.url, token });
+    const url = resolveReadUrl({ ...this.#options.source, url: base }, { url: strong.url, token });
     return { url, token, version, expiresAtMs: Date.parse(expiresAt) };
   }
 
   #refusalOf(answer: Answer): KvorumError {
     const { status, headers } = answer;
+    const found = this.#describe(answer);
     if (status === 401) {
-      const remedy = "set it to a current token of the source; for Deno Deploy, a personal or an organization token";
-      return this.#error("unauthenticated", "rejects the token in DENO_KV_ACCESS_TOKEN (HTTP 401)", remedy);
+      const remedy = `set it to a current token of the source; Deno Deploy takes a personal or an organization token, and only at a URL with /v2: ${DEPLOY_URL}`;
+      return this.#error("unauthenticated", `rejects the token in DENO_KV_ACCESS_TOKEN: ${found}`, remedy);
     }
     if (status === 403) {
-      const remedy = "check the database's id in the URL, and that the token belongs to its owner";
-      return this.#error("permission_denied", "denies the token in DENO_KV_ACCESS_TOKEN access (HTTP 403)", remedy);
+      const remedy = `if that names no cause, check that the token in DENO_KV_ACCESS_TOKEN belongs to the database's owner, and ${URL_REMEDY}`;
+      return this.#error("permission_denied", `denies access: ${found}`, remedy);
     }
     if (status >= 300 && status < 400) {
       const problem = `redirects to ${this.#quote(headers.get("location") ?? "nowhere")}, where the token was not sent`;
       return this.#error("invalid_argument", problem, "if you trust that URL, import from it");
     }
-    return (status === 400 || status === 404) && !isWebPage(answer)
-      ? this.#error(
-          "invalid_argument",
-          `names no database: ${this.#describe(answer)}`,
-          `check the database's id; ${URL_REMEDY}`,
-        )
-      : this.#error("invalid_argument", `is not a KV Connect URL: ${this.#describe(answer)}`, URL_REMEDY);
+    if (isWebPage(answer) || status < 400 || status >= 500) {
+      return this.#error("invalid_argument", `is not a KV Connect URL: ${found}`, URL_REMEDY);
+    }
+    const remedy = `if that names no cause, check the database's id, and ${URL_REMEDY}`;
+    return this.#error("invalid_argument", `refuses the connection: ${found}`, remedy);
   }
 
-  async #read(range: KeyRange): Promise<Attempt<readonly RemoteEntry[]>> {
+  /** A page of large values may be too much for the link or for a gateway, however often it is requested. */
+  async #readPage(range: KeyRange): Promise<Attempt<readonly RemoteEntry[]>> {
+    const result = await this.#read(range, this.#pageRecords);
+    const records = this.#pageRecords * (result.ok ? REMOTE_PAGE_GROWTH : 0.5);
+    this.#pageRecords = Math.min(Math.ceil(records), REMOTE_PAGE_RECORDS);
+    return result;
+  }
+
+  async #read(range: KeyRange, limit: number): Promise<Attempt<readonly RemoteEntry[]>> {
     const endpoint = await this.#provideEndpoint();
     if (!endpoint.ok) {
       return endpoint;
@@ -203,11 +235,12 @@ export class RemoteDatabase {
     const headers = {
       authorization: `Bearer ${token}`,
       "content-type": "application/x-protobuf",
-      "x-denokv-database-id": this.#databaseId,
-      "x-denokv-version": `${version}`,
+      ...(version === 1
+        ? { "x-transaction-domain-id": this.#databaseId }
+        : { "x-denokv-database-id": this.#databaseId, "x-denokv-version": `${version}` }),
     };
-    const answer = await this.#post(url, headers, encodeReadRequest({ ...range, limit: REMOTE_PAGE_RECORDS }));
-    const result = answer.ok ? this.#pageFrom(answer.value, range) : answer;
+    const answer = await this.#post(url, headers, encodeReadRequest({ ...range, limit }));
+    const result = answer.ok ? this.#pageFrom(answer.value, range, version) : answer;
     if (!result.ok && answer.ok) {
       // The server may name another endpoint or token now.
       this.#endpoint = null;
@@ -215,12 +248,12 @@ export class RemoteDatabase {
     return result;
   }
 
-  #pageFrom(answer: Answer, range: KeyRange): Attempt<readonly RemoteEntry[]> {
+  #pageFrom(answer: Answer, range: KeyRange, version: number): Attempt<readonly RemoteEntry[]> {
     if (answer.status === 401 || answer.status === 403) {
-      return { ok: false, problem: `HTTP ${answer.status}`, isTokenRejected: true };
+      return { ok: false, problem: this.#describe(answer), isTokenRejected: true };
     }
     if (answer.status !== 200) {
-      throw this.#error("invalid_argument", `refuses a read: ${this.#describe(answer)}`);
+      throw this.#readRefusalOf(this.#describe(answer));
     }
     const output = findReadAnswer(answer.body);
     if (output?.readDisabled === true || output?.status === SR_READ_DISABLED) {
@@ -230,7 +263,8 @@ export class RemoteDatabase {
     if (only === undefined || others.length > 0 || !isPageOf(range, only.values)) {
       return { ok: false, problem: "a response is not a page of the requested records" };
     }
-    if (output?.readIsStronglyConsistent !== true) {
+    // A server of version 1 may omit the field, and its strong endpoint was asked.
+    if (version > 1 && output?.readIsStronglyConsistent !== true) {
       const remedy = "use the URL of the database's primary; on kvorum, one without /eventual";
       throw this.#error("invalid_argument", "serves only eventual reads, which may lack the latest writes", remedy);
     }
@@ -242,14 +276,20 @@ export class RemoteDatabase {
     return { ok: true, value };
   }
 
+  /** The source has accepted the user's token, so only its message knows the cause, such as a quota. */
+  #readRefusalOf(problem: string): KvorumError {
+    return this.#error("permission_denied", `refuses a read: ${problem}`, "remove that cause at the source");
+  }
+
   async #post(url: URL, headers: Readonly<Record<string, string>>, body: Uint8Array): Promise<Attempt<Answer>> {
     const { timeoutMs, signal } = this.#options;
-    const answer = await postOnce({ url, headers, body, timeoutMs, signal });
+    const answer = await postOnce({ url, headers, body, timeoutMs, signal, dispatcher: this.#dispatcher });
     if (answer.kind === "none") {
       const problem = this.#quote(answer.problem);
       // A mistyped URL should not cost a minute of retries.
       if (!answer.isCut && this.#databaseId === "") {
-        const remedy = "check the URL; for a private CA, put the path of its certificate in NODE_EXTRA_CA_CERTS";
+        const remedy =
+          "check the URL and HTTPS_PROXY; for a private CA, put the path of its certificate in NODE_EXTRA_CA_CERTS";
         throw this.#error("unreachable", `cannot be reached: ${problem}`, remedy);
       }
       return { ok: false, problem };
@@ -258,7 +298,7 @@ export class RemoteDatabase {
     const isTransient =
       answer.status === 408 || answer.status === 429 || (answer.status >= 500 && answer.status !== 501);
     return isTransient
-      ? { ok: false, problem: this.#describe(answer), retryAfterMs: retryAfterMsOf(answer.headers) }
+      ? { ok: false, problem: this.#describe(answer), retryAfterMs: retryAfterMsOf(answer) }
       : { ok: true, value: answer };
   }
 
@@ -270,7 +310,8 @@ export class RemoteDatabase {
   /** A server may repeat a token in its error. */
   #quote(text: string): string {
     const secrets = [this.#options.source.accessToken, this.#dataToken];
-    return excerpt(withoutSecrets(text, secrets).replace(/\s+/g, " ").trim());
+    const line = withoutSecrets(text, secrets).replace(/\s+/g, " ").trim();
+    return line.length > REMOTE_MESSAGE_CHARACTERS_MAX ? `${line.slice(0, REMOTE_MESSAGE_CHARACTERS_MAX)}…` : line;
   }
 
   #error(code: KvorumError["code"], problem: string, remedy = ""): KvorumError {
@@ -300,7 +341,7 @@ function isPageOf({ start, end }: KeyRange, entries: readonly ReadEntry[]): bool
 }
 
 /** The header has seconds or a date. 0 if it is absent or has neither. */
-function retryAfterMsOf(headers: Headers): number {
+function retryAfterMsOf({ headers }: Answer): number {
   const text = headers.get("retry-after") ?? "";
   return (/^\d+$/.test(text) ? Number(text) * 1_000 : Date.parse(text) - Date.now()) || 0;
 }

@@ -1,6 +1,6 @@
 // The records of a KV Connect source as the input of an import. The protocol carries no expiry times, so the user gives them by prefix.
 import { bytesToHex, createWallMs, hexToBytes, successorOf } from "@kvorum/base";
-import { encodeKey, type Key, versionstampToHex } from "@kvorum/keyspace";
+import { encodeKey, type Key, prefixRange, versionstampToHex } from "@kvorum/keyspace";
 import type { DenoPosition } from "../records/deno-source.ts";
 import type { SourcedRecord } from "../records/import-records.ts";
 import { ALL_KEYS, type DatabaseReader, readBatches } from "../records/read-batches.ts";
@@ -18,30 +18,36 @@ export interface RemotePosition extends DenoPosition {
   readonly permanent: number;
 }
 
+/** The prefixes that are neither a key of the source nor the beginning of one. @throws as RemoteDatabase */
+export async function findUnusedPrefixes(remote: RemoteDatabase, prefixes: readonly Key[]): Promise<readonly Key[]> {
+  const unused: Key[] = [];
+  for (const prefix of prefixes) {
+    const start = encodeKey(prefix);
+    if (!(await remote.hasRecords({ start, end: prefixRange(start).end }))) {
+      unused.push(prefix);
+    }
+  }
+  return unused;
+}
+
 export class RemoteImport {
   readonly #remote: RemoteDatabase;
   readonly #from: RemotePosition;
   /** The longest prefix first, since it decides. */
-  readonly #rules: readonly (ExpiryRule & { readonly encoded: Uint8Array; isUsed: boolean })[];
+  readonly #rules: readonly (ExpiryRule & { readonly encoded: Uint8Array })[];
   readonly #counts = new PrefixCounts();
 
   constructor(remote: RemoteDatabase, rules: readonly ExpiryRule[], from: RemotePosition) {
     this.#remote = remote;
     this.#from = from;
     this.#rules = rules
-      .map((rule) => ({ ...rule, encoded: encodeKey(rule.prefix), isUsed: false }))
+      .map((rule) => ({ ...rule, encoded: encodeKey(rule.prefix) }))
       .toSorted((a, b) => b.encoded.length - a.encoded.length);
   }
 
   /** Complete once all records were read. */
   get prefixes(): readonly PrefixCount[] {
     return this.#counts.list();
-  }
-
-  /** The prefixes of rules that applied to no record. Those of a rule that has expired may have left the target before a resume. */
-  get unusedPrefixes(): readonly Key[] {
-    const isUnknown = ({ expireAtMs }: ExpiryRule): boolean => this.#from.records > 0 && expireAtMs <= Date.now();
-    return this.#rules.filter((rule) => !rule.isUsed && !isUnknown(rule)).map(({ prefix }) => prefix);
   }
 
   hasExpired(key: Uint8Array): boolean {
@@ -99,9 +105,6 @@ export class RemoteImport {
   /** @returns the key's expiry */
   #count(key: Uint8Array): number | undefined {
     const rule = this.#rules.find(({ encoded }) => hasPrefix(key, encoded));
-    if (rule !== undefined) {
-      rule.isUsed = true;
-    }
     this.#counts.add(key, { isExpiring: rule !== undefined });
     return rule?.expireAtMs;
   }

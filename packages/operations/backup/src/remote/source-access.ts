@@ -73,6 +73,12 @@ export function resolveReadUrl(source: Source, endpoint: { readonly url: string;
   return url;
 }
 
+/** Where a redirect from `from` leads; undefined unless it stays at that origin, which alone may get the user's token. */
+export function findRedirectUrl(from: URL, location: string | null): URL | undefined {
+  const url = location !== null && URL.canParse(location, from.href) ? new URL(location, from) : undefined;
+  return url?.origin === from.origin && url.username === "" && url.password === "" ? url : undefined;
+}
+
 /** For text that a server or the user wrote. */
 export function withoutSecrets(text: string, secrets: readonly string[]): string {
   return secrets

@@ -88,7 +88,7 @@ async function compare(deno: string, job: Job): Promise<readonly BenchRow[]> {
   await promisify(execFile)(deno, words, { cwd: directory, env, signal });
   await using server = await startTask({ kind: "reference_server", directory, protocol: "http1" }, signal);
   const importBoth = async (nodeFlags: readonly string[]): Promise<{ readonly url: Usage; readonly file: Usage }> => ({
-    url: await runImport([server.result, "--no-verify"], nodeFlags, job),
+    url: await runImport([server.result, "--expire-in", "none", "--no-verify"], nodeFlags, job),
     file: await runImport([file], nodeFlags, job),
   });
   const rounds = [];
