@@ -14,14 +14,18 @@ const WRITE_SOURCE = `
   for (let i = 0; i < 1200; i++) await kv.set(["users", i], "user " + i);
   for (let i = 0; i < 40; i++) await kv.set(["sessions", i], i, { expireIn: 3_600_000 });`;
 
-/** It listens only if it finds the imported data, and its write sorts after that. */
-const APPLICATION = `
+/** It continues only if it finds the imported data, and its write sorts after that. */
+const STARTUP = `
   const kv = await Deno.openKv();
   const user = await kv.get(["users", 7]);
   const { versionstamp } = await kv.set(["started"], true);
   if (user.value !== "user 7" || versionstamp <= user.versionstamp) throw new Error("not the imported store");
-  Deno.cron("report", "0 0 1 1 *", () => {});
-  Deno.serve({ hostname: "127.0.0.1", port: 0 }, () => new Response("ok"));`;
+  Deno.cron("report", "0 0 1 1 *", () => {});`;
+
+const APPLICATIONS = {
+  "main.ts": `${STARTUP} Deno.serve({ hostname: "127.0.0.1", port: 0 }, () => new Response("ok"));`,
+  "server.ts": `${STARTUP} export default { fetch: () => new Response("ok") };`,
+};
 
 /** @returns the variables that the guide has the reader export */
 export async function provideDeployedApplication(
@@ -30,7 +34,9 @@ export async function provideDeployedApplication(
 ): Promise<NodeJS.ProcessEnv> {
   execFileSync(DENO, ["eval", "--unstable-kv", WRITE_SOURCE], { cwd: project });
   const hosted = resources.use(await HostedDatabase.start(join(project, "hosted.db")));
-  writeFileSync(join(project, "main.ts"), APPLICATION);
+  for (const [name, source] of Object.entries(APPLICATIONS)) {
+    writeFileSync(join(project, name), source);
+  }
 
   const root = join(project, "root");
   const installed = join(root, "usr/local/lib/node_modules/kvorum");
@@ -42,7 +48,10 @@ export async function provideDeployedApplication(
   const [grpcPort, httpPort] = await findFreePorts([0, 0], "127.0.0.1");
   const programs = {
     sudo: `exec "\${@/#\\//${root}/}"`,
-    systemctl: `exec "${process.execPath}" "${join(REPOSITORY_DIRECTORY, "test/support/run-unit.ts")}" "\${!#}" "${root}"`,
+    systemctl: `cd "${root}"
+      if [ "$1" = stop ]; then kill "$(cat unit.pid)"; exec tail --pid "$(cat unit.pid)" -f /dev/null; fi
+      echo $$ > unit.pid
+      exec "${process.execPath}" "${join(REPOSITORY_DIRECTORY, "test/support/run-unit.ts")}" etc/kvorum/kvorum.service "${root}"`,
     "listen-on-loopback": `cd "${root}/etc/kvorum"
       sed -i 's/7400/${grpcPort}/; s/8400/${httpPort}/' cluster.json
       printf '%s\\n' KVORUM_HOST=127.0.0.1 KVORUM_GRPC_PORT=${grpcPort} KVORUM_HTTP_PORT=${httpPort} > node.env`,
@@ -53,6 +62,8 @@ export async function provideDeployedApplication(
   return {
     SOURCE_URL: hosted.url,
     DENO_KV_ACCESS_TOKEN: SOURCE_TOKEN,
+    DENO_KV_DEFAULT_PATH: join(project, "kv-data"),
+    BACKUP: "final.backup",
     REGISTER: join(installed, "packages/kvorum/dist/register.js"),
     KV_HOST: "127.0.0.1",
     GRPC_PORT: `${grpcPort}`,
