@@ -72,5 +72,9 @@ test("shared store: a child of a killed Deno process keeps neither its store nor
   onTestFinished(() => void process.kill(childPid, "SIGKILL"));
   const next = `${head} kv.listenQueue((job) => (console.log(job), process.exit()));`;
   const result = await runProcess([process.execPath, "--input-type=module", "-e", next], options);
-  expect(result).toEqual({ exitCode: 0, stdout: "job\n", stderr: "" });
+  expect(result).toEqual({
+    exitCode: 0,
+    stdout: "job\n",
+    stderr: expect.stringMatching(/^.*\[queue_lease_expired\].*\(1 of 12\)/),
+  });
 });

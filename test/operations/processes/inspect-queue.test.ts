@@ -1,6 +1,7 @@
 // `kvorum queue` and the queue length metric, against real nodes.
 import { join } from "node:path";
 import { openKv as openEmbedded } from "@kvorum/embedded";
+import { inspectQueue, mustFindCluster } from "@kvorum/launchers";
 import { openKv } from "@kvorum/sdk";
 import { expect, test, vi } from "vitest";
 import { Workplace } from "../../support/kvorum.ts";
@@ -71,6 +72,35 @@ test("queue: a message that is given up is counted once in the cluster, and its 
     "Exception in queue handler (attempt 1 of 2)",
     "Exception in queue handler (attempt 2 of 2, the last: the message is given up)",
   ]);
+});
+
+test("queue: shows a message's expired leases, and when it is due again", async () => {
+  await using workplace = new Workplace();
+  const { datacenters } = await startSmallCluster(workplace);
+  const kv = await openKv(datacenters[0]?.grpc);
+  await kv.enqueue("job", { backoffSchedule: [] });
+  await kv.listenQueue(() => kv.close());
+  await expect
+    .poll(() => ask(workplace, "queue"), { timeout: 30_000 })
+    .toMatchObject({ messages: [{ state: "ready", expiredLeases: 1, attemptsLeft: 1 }] });
+  const { stdout } = await runInProcess(workplace, "queue");
+  expect(stdout).toMatch(/due +deliveries +expired leases +attempts left .*\nready +\S+Z +1 +1 +1 +"job"/);
+});
+
+test("queue: the advice names --timeout if the nodes are too slow, and not if they are down", async () => {
+  await using workplace = new Workplace();
+  await startSmallCluster(workplace);
+  const record = mustFindCluster(workplace.directory, undefined);
+  for (const datacenter of ["virginia", "frankfurt"]) {
+    await ask(workplace, "fault", "pause", datacenter);
+  }
+  expect((await runInProcess(workplace, "queue", "--timeout", "1s")).stderr).toMatch(/longer --timeout/);
+  for (const datacenter of ["virginia", "frankfurt"]) {
+    await ask(workplace, "fault", "kill", datacenter);
+  }
+  await expect(inspectQueue(record, { database: "", messagesMax: 1, timeoutMs: 60_000 })).rejects.toMatchObject({
+    remedy: expect.stringContaining("at least one node must be running"),
+  });
 });
 
 test("queue --embedded: shows a store's messages while a program has it open, and afterwards", async () => {
