@@ -4,8 +4,10 @@
 //   KVORUM_FUZZ_MINUTES=5 npx vitest run test/clients/fuzz-differential  try new seeds
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { deserialize, serialize } from "node:v8";
 import { expect, test } from "vitest";
 import { type Finding, runDifferential } from "./differential-run.ts";
+import { decodeAnswer, encodeRequest } from "./messages.ts";
 import { type OurStore, openOurStore } from "./our-handler.ts";
 import { openReferenceDatabase } from "./reference-engine.ts";
 
@@ -91,4 +93,19 @@ test("KV Connect: random requests have the effects and answers that Deno's engin
   const { runs, findings } = await fuzz(fuzzMs > 0 ? freshSeeds(Date.now() + fuzzMs) : ordinarySeeds());
   console.log(`differential fuzzing: ${runs} runs of ${STEPS_PER_RUN} requests`);
   expect(findings).toEqual([]);
+});
+
+test("differential: over KV Connect, as in Deno's engine, a sum on an absent key ignores its bounds", async () => {
+  const store = await openOurStore();
+  const key = Uint8Array.of(2, 97, 0);
+  const sum = { key, mutationType: "M_SUM", value: { data: serialize(-2), encoding: "VE_V8" }, sumMin: serialize(0) };
+  const read = encodeRequest("snapshot_read", { ranges: [{ start: key, end: Uint8Array.of(0xff), limit: 1 }] });
+  for (const database of [openReferenceDatabase(), await store.openDatabase("sum")]) {
+    await database.ask("atomic_write", encodeRequest("atomic_write", { mutations: [sum] }));
+    const answer = await database.ask("snapshot_read", read);
+    const entries = answer.kind === "answered" ? decodeAnswer("snapshot_read", answer.bytes).ranges[0]?.values : [];
+    expect(entries?.map(({ value }) => deserialize(value))).toEqual([-2]);
+    database.close();
+  }
+  await store.close();
 });

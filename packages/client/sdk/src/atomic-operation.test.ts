@@ -44,6 +44,23 @@ test("sum: a number or bigint is added to a value of the same type, up to a boun
   expect((await kv.get(["b"])).value).toBe(-2n);
 });
 
+test("sum: a missing key counts as 0, so the bounds hold for it too", async () => {
+  const { kv } = openMemoryKv();
+  const refused = kv
+    .atomic()
+    .mutate({ type: "sum", key: ["refused"], value: -2, min: 0 })
+    .commit();
+  await expect(refused).rejects.toThrow("would exceed its range limit");
+  await kv
+    .atomic()
+    .mutate({ type: "sum", key: ["clamped"], value: 9n, max: 3n, clamp: true })
+    .mutate({ type: "sum", key: ["above 0"], value: 7, min: 5 })
+    .mutate({ type: "sum", key: ["unbounded"], value: -2, min: undefined })
+    .commit();
+  const entries = await kv.getMany([["refused"], ["clamped"], ["above 0"], ["unbounded"]]);
+  expect(entries.map(({ value }) => value)).toEqual([null, 3n, 7, -2]);
+});
+
 test("sum: a non-numeric value fails the whole commit", async () => {
   const { kv } = openMemoryKv();
   await kv.set(["text"], "x");
