@@ -1,5 +1,6 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { NO_GUARD } from "@kvorum/access";
 import { createInstantMs, KvorumError, parseRegion } from "@kvorum/base";
 import { partsOfVersionstamp, type Versionstamp } from "@kvorum/keyspace";
 import type { AuditMetadata, Outcome } from "@kvorum/kv";
@@ -100,6 +101,18 @@ test.each(["http1", "http2"] as const)("%s: a value is written, read and its ver
   const refused = await client.post({ path: `${endpoint}/atomic_write`, headers, body });
   expect(decodeMessage("AtomicWriteOutput", refused.body)).toEqual({ status: "AW_CHECK_FAILURE", failedChecks: [1] });
   expect(gateway.databases).toEqual(["shop"]);
+});
+
+test.each([
+  ["refused without a root token", undefined, 403],
+  ["served with a root token", NO_GUARD, 200],
+])("a web page's request is %s", async (_, guard, status) => {
+  const { gateway, kvConnect } = setUp({ guard });
+  await using client = await openRawClient(kvConnect, "http1");
+  const page = { host: "page.test:8400", origin: "http://page.test:8400" };
+  const headers = { ...headersOf(await exchange(client, "/")), ...page };
+  const written = await client.post({ path: "/strong/atomic_write", headers, body: setOne });
+  expect([written.status, gateway.operations.length]).toEqual([status, status === 200 ? 1 : 0]);
 });
 
 /** Records notifications, and numbers the requests for audit metadata. */
