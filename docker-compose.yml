@@ -160,6 +160,7 @@ services:
     profiles: [single]
     environment:
       KVORUM_CLUSTER: single
+      KVORUM_UNPROTECTED: anybody-may-read-and-write
       KVORUM_ACCESS_TOKEN: ${KVORUM_ACCESS_TOKEN:-development-only}
       KVORUM_LOG_LEVEL: ${KVORUM_LOG_LEVEL:-info}
     networks: [single]
@@ -225,4 +226,4 @@ volumes:
   asia-southeast1-a:
   asia-southeast1-b:
   single:
-# Checksum, by which `kvorum compose up` knows that it may replace this file: 439b38ed
+# Checksum, by which `kvorum compose up` knows that it may replace this file: a97c6ab3

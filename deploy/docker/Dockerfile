@@ -2,7 +2,7 @@
 # repository, or in node_modules/kvorum.
 #
 #   docker build -f deploy/docker/Dockerfile -t kvorum .
-#   docker run --rm -p 127.0.0.1:7400:7400 kvorum
+#   docker run --rm -p 127.0.0.1:7400:7400 -e KVORUM_UNPROTECTED=anybody-may-read-and-write kvorum
 #   docker run --rm kvorum --help
 #
 # Where no registry can be reached: --build-arg BASE_IMAGE="$(deploy/docker/offline-base.sh)".

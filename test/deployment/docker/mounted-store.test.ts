@@ -1,17 +1,21 @@
 // @module-tag full
-// A real container uses an embedded store through a mount without locks, with its own path, processes and network.
+// A real container uses an embedded store through a mount, with its own path, user, processes and network.
 import { execFileSync, spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
+import { chmodSync, mkdirSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { INITIAL_PID_NAMESPACE, readPidNamespace } from "@kvorum/runtime/platform";
 import { expect, test } from "vitest";
 import { BUILT, STORE_PROGRAM, StoreProcess } from "../../clients/life-cycle/store-process.ts";
-import { Workplace } from "../../support/kvorum.ts";
+import { KVORUM, Workplace } from "../../support/kvorum.ts";
+import { runProcess } from "../../support/run-process.ts";
 import { findMountObstacle } from "../laptop/lockless-mount.ts";
 import { MountedStore, REFUSAL, type Side } from "../laptop/mounted-store.ts";
 
 const IMAGE = process.env.BASE_IMAGE ?? "node:24-bookworm-slim";
 const CHECKOUT = fileURLToPath(new URL("../..", BUILT));
+const RECORD = '{"key":["session"],"value":"secret"}';
 
 /** It starts with its first command. */
 function createContainer({ target }: MountedStore): Side & Disposable {
@@ -57,4 +61,33 @@ test("a store on a mount without locks: a container and its host never hold it t
 
   await host.process.end("kill");
   await store.open(last);
+});
+
+test("a store on a bind mount: a container under another user cannot read a new one, and can use a directory made for it", async () => {
+  await using workplace = new Workplace();
+  chmodSync(workplace.directory, 0o755);
+  const volumes = [`--volume=${workplace.directory}:/shared`, `--volume=${CHECKOUT}:${CHECKOUT}:ro`];
+  const runAsOtherUser = (...words: readonly string[]) =>
+    runProcess(["docker", "run", "--rm", "--network=none", "--user=4321", ...volumes, IMAGE, ...words]);
+  await workplace.pipe(RECORD, "import", "--embedded", "private");
+  expect(await runAsOtherUser("ls", "/shared/private")).toMatchObject({
+    stderr: expect.stringContaining("Permission denied"),
+  });
+
+  const shared = join(workplace.directory, "shared");
+  mkdirSync(shared);
+  chmodSync(shared, 0o777);
+  writeFileSync(join(workplace.directory, "records.ndjson"), RECORD);
+  const imported = await runAsOtherUser(
+    "node",
+    KVORUM,
+    "import",
+    "/shared/records.ndjson",
+    "--embedded",
+    "/shared/shared",
+  );
+  expect(imported).toMatchObject({ exitCode: 0 });
+  expect(statSync(shared).mode & 0o777).toBe(0o777);
+  // The test's own user may be unable to delete these files.
+  await runAsOtherUser("find", "/shared/shared", "-mindepth", "1", "-delete");
 });

@@ -1,6 +1,7 @@
 // @kvorum/testcontainers: one datacenter in a container.
 import { KvorumContainer } from "@kvorum/testcontainers";
 import { expect, test } from "vitest";
+import { runProcess } from "../../support/run-process.ts";
 
 test("container: takes writes as soon as it has started, and serves health and metrics", async () => {
   await using container = await new KvorumContainer().start();
@@ -9,6 +10,18 @@ test("container: takes writes as soon as it has started, and serves health and m
   expect((await kv.get(["a"])).value).toBe(1);
   const metrics = await fetch(`${container.getHttpUrl()}/metrics`);
   expect(await metrics.text()).toContain("kvorum_");
+});
+
+test("container: its ports are published on loopback only", async () => {
+  await using container = await new KvorumContainer().start();
+  const { stdout } = await runProcess(["docker", "port", container.getId()]);
+  expect(stdout.match(/(?<=-> ).*(?=:)/g)).toEqual(["127.0.0.1", "127.0.0.1"]);
+});
+
+test("image: a datacenter without TLS and a root token does not start unless the user allows it", async () => {
+  const image = process.env.KVORUM_IMAGE ?? "kvorum:dev";
+  const { exitCode, stdout, stderr } = await runProcess(["docker", "run", "--rm", "--network=none", image]);
+  expect([exitCode, stdout + stderr]).toEqual([2, expect.stringContaining("set KVORUM_UNPROTECTED=")]);
 });
 
 test("container: keeps its data when it restarts", async () => {

@@ -1,22 +1,22 @@
 // A single datacenter in a container, for tests that need no WAN latency, or only between clients and the server.
 import { parseRegion } from "@kvorum/base";
 import { type Kv, type OpenKvOptions, openKv } from "@kvorum/sdk";
-import { AbstractStartedContainer, GenericContainer, type StartedTestContainer, Wait } from "testcontainers";
+import { AbstractStartedContainer, type StartedTestContainer, Wait } from "testcontainers";
 import { Claim } from "./claim.ts";
 import { ensureImage, explainStartFailure, kvorumImage } from "./image.ts";
-import { CONTAINER_START_TIMEOUT_MS, GRPC_PORT, HTTP_PORT, UNPROTECTED } from "./limits.ts";
+import { CONTAINER_START_TIMEOUT_MS, GRPC_PORT, HTTP_PORT } from "./limits.ts";
 import { topologyFile } from "./topology-file.ts";
+import { UnprotectedContainer } from "./unprotected-container.ts";
 
 /**
  * @example
  * await using container = await new KvorumContainer().start();
  * using kv = await container.openKv();
  */
-export class KvorumContainer extends GenericContainer {
+export class KvorumContainer extends UnprotectedContainer {
   /** @param image default: KVORUM_IMAGE if set, else kvorum's own image, which is built on first start */
   constructor(image: string = kvorumImage()) {
     super(image);
-    this.withEnvironment(UNPROTECTED);
     this.withExposedPorts(GRPC_PORT, HTTP_PORT);
     this.withWaitStrategy(Wait.forHttp("/healthz", HTTP_PORT).forResponsePredicate(leads));
     this.withStartupTimeout(CONTAINER_START_TIMEOUT_MS);

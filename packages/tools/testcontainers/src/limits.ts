@@ -35,6 +35,3 @@ export const REMOVE_PAUSE_MS = 250;
 
 /** Size of a generated access token: 128 bits. */
 export const ACCESS_TOKEN_BYTES = 16;
-
-/** Required because a test datacenter has neither TLS nor tokens, and listens outside its container. */
-export const UNPROTECTED = { KVORUM_UNPROTECTED: "anybody-may-read-and-write" } as const;
