@@ -1,6 +1,7 @@
 // Resolves the regions and places in a command's arguments.
 import { KvorumError, type Region } from "@kvorum/base";
-import { type ClusterRecord, datacentersAt, readClusterStatus } from "@kvorum/launchers";
+import { ClusterConnections, type ClusterRecord, datacentersAt } from "@kvorum/launchers";
+import { findLeader } from "@kvorum/replica";
 import { placeSuggestion, regionCodeOf } from "@kvorum/wan";
 
 /** @throws KvorumError invalid_argument — unknown region; the message suggests a match, or lists the regions */
@@ -14,17 +15,18 @@ export function mustBeRegion(name: string, known: readonly Region[]): Region {
 
 /**
  * The place of a new fault: as regionCodeOf, or the datacenter that is the `leader` now.
- * @throws KvorumError no_leader
+ * @throws KvorumError no_leader, unreachable
  */
 export async function resolveFaultPlace(record: ClusterRecord, name: string): Promise<string> {
   if (name !== "leader" || datacentersAt(record, name).length > 0) {
     return regionCodeOf(record.topology, name);
   }
-  const { leader } = await readClusterStatus(record);
-  if (leader === null) {
+  using connections = new ClusterConnections(record);
+  const leader = findLeader(await connections.awaitLeaderStatuses());
+  if (leader === undefined) {
     throw new KvorumError("no_leader", "cannot inject the fault at the leader: no reachable voter is the leader", {
-      remedy: "try again after the election, or name a datacenter",
+      remedy: "kvorum doctor shows why; or name a datacenter",
     });
   }
-  return leader;
+  return leader.datacenter;
 }

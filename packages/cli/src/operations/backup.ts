@@ -3,20 +3,19 @@
 import { mkdirSync } from "node:fs";
 import { join, sep } from "node:path";
 import { type WrittenBackup, writeBackup } from "@kvorum/backup";
-import { KvorumError } from "@kvorum/base";
-import { ofOneHistory } from "@kvorum/cluster";
+import { KvorumError, mustExist } from "@kvorum/base";
+import { isServingLeader } from "@kvorum/cluster";
 import { createVersionstamp, versionstampToHex } from "@kvorum/keyspace";
 import {
+  ClusterConnections,
   type ClusterRecord,
   type DatacenterRecord,
   mustFindCluster,
   mustFindDatacenter,
-  nameOfCluster,
-  readClusterStatus,
   withAdmin,
 } from "@kvorum/launchers";
 import type { StateChunk, StatePosition } from "@kvorum/protocol";
-import { caughtUpIndexOf } from "@kvorum/replica";
+import { caughtUpIndexOf, findLeader } from "@kvorum/replica";
 import { tuneGarbageCollector } from "@kvorum/runtime";
 import { findStats, resolveOutputPath, STDOUT_PATH } from "@kvorum/runtime/files";
 import type { Command } from "commander";
@@ -39,7 +38,7 @@ export function createBackupCommand(context: CliContext): Command {
     )
     .option(
       "--datacenter <datacenter>",
-      "the replica to back up (default: the leader, which has every acknowledged commit)",
+      "the replica to back up, even if it is stale (default: the leader, which has every acknowledged commit)",
     )
     .sharedOptions("cluster")
     .addOption(embeddedOption())
@@ -74,23 +73,30 @@ function assertTarget({ stdout }: CliContext, path: string, { json }: BackupOpti
   }
 }
 
-/** @throws KvorumError unreachable — no datacenter answers */
+/**
+ * @throws KvorumError unreachable — no datacenter answers
+ * @throws KvorumError no_leader — none is named, and none is known to have every commit
+ */
 async function chooseNode(record: ClusterRecord, named: string | undefined): Promise<DatacenterRecord> {
   if (named !== undefined) {
     return mustFindDatacenter(record, named);
   }
-  const { leader, datacenters } = await readClusterStatus(record);
-  const [furthest] = ofOneHistory(datacenters.flatMap(({ node }) => node ?? [])).toSorted(
-    (a, b) => b.epoch - a.epoch || caughtUpIndexOf(b) - caughtUpIndexOf(a),
+  using connections = new ClusterConnections(record);
+  const statuses = await connections.awaitLeaderStatuses();
+  const newest = mustExist(
+    statuses.toSorted((a, b) => b.epoch - a.epoch || caughtUpIndexOf(b) - caughtUpIndexOf(a))[0],
+    "a status",
   );
-  const chosen = leader ?? furthest?.datacenter;
-  if (chosen === undefined) {
-    throw new KvorumError(
-      "unreachable",
-      `no datacenter of ${nameOfCluster(record)} answers: there is no state to save`,
-    );
+  const leader = findLeader(statuses);
+  // Another region may have taken over from a leader that has lost its region lease.
+  if (leader === undefined || leader.epoch < newest.epoch || !isServingLeader(leader)) {
+    const found =
+      leader === undefined ? "no leader answers" : `${leader.datacenter} may have been replaced as the leader`;
+    throw new KvorumError("no_leader", `cannot back up every acknowledged write: ${found}`, {
+      remedy: `to save the newest state that is reachable, run this command with --datacenter ${newest.datacenter}`,
+    });
   }
-  return mustFindDatacenter(record, chosen);
+  return mustFindDatacenter(record, leader.datacenter);
 }
 
 interface BackupJob {

@@ -28,13 +28,13 @@ export function createLeaderCommand(context: CliContext): Command {
 async function leader(context: CliContext, options: LeaderOptions, signal: AbortSignal): Promise<CommandReport> {
   const record = mustFindCluster(context.directory, options.cluster);
   using connections = new ClusterConnections(record);
-  const before = findLeader(await connections.mustGetStatuses());
+  const before = findLeader(await connections.awaitLeaderStatuses());
   if (options.to !== undefined) {
     const to = mustFindDatacenter(record, parseDatacenterId(options.to)).datacenter;
     await requireLeader(record, options.cluster);
     await transferLeadershipTo(connections, to, { signal, onProgress: context.progress.show });
   }
-  const now = findLeader(await connections.mustGetStatuses());
+  const now = options.to === undefined ? before : findLeader(await connections.awaitLeaderStatuses());
   if (now === undefined) {
     throw new KvorumError("no_leader", "no reachable voter is the leader");
   }

@@ -23,7 +23,7 @@ export interface FailoverRun extends Run {
 export async function failOverAsPlanned(run: FailoverRun): Promise<Failover> {
   const { record, toRegion, measuresPause, signal, onProgress } = run;
   using connections = new ClusterConnections(record);
-  const before = mustFindLeaderToMove(await connections.mustGetStatuses(), toRegion);
+  const before = mustFindLeaderToMove(await connections.awaitLeaderStatuses(), toRegion);
   using probe = measuresPause ? await PauseProbe.open(record) : null;
   const isMeasured = probe !== null && (await hasWritten(probe));
   await moveRegion(connections, { region: toRegion, members: record.datacenters }, { signal, onProgress });
