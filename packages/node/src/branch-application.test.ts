@@ -2,7 +2,7 @@
 // that its client has declared finished. Every submitted command is logged, even if rejected.
 import { createEpoch, createLogIndex, type LogIndex, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { createVersionstamp, type Versionstamp } from "@kvorum/keyspace";
-import { type AtomicWrite, type CommitId, encodeCommand, type Gateway, type Outcome } from "@kvorum/kv";
+import type { AtomicWrite, CommitId, Gateway, Outcome } from "@kvorum/kv";
 import type { BranchApplyProgress } from "@kvorum/protocol";
 import type { CommitRecord } from "@kvorum/replica";
 import { expect, test } from "vitest";
@@ -49,11 +49,7 @@ class Cluster implements Gateway {
     if (operation.kind !== "commit") {
       throw new Error(`a branch is applied by commits, found a ${operation.kind}`);
     }
-    const { write, command } = operation;
-    if (command !== undefined) {
-      expect(command).toEqual(encodeCommand({ kind: "write", write }));
-    }
-    onOutcome(this.failures.shift() ?? this.take(write));
+    onOutcome(this.failures.shift() ?? this.take(operation.write));
   }
 
   /** Commits a write from a client or from applyBranch, one entry per commit. */
@@ -78,7 +74,7 @@ class Cluster implements Gateway {
 
   async applyBranch(): Promise<BranchApplyProgress | undefined> {
     const parts = { branches: BRANCHES, gateway: this, log: this.log, region: REGION };
-    return (await Array.fromAsync(applyBranch(parts, BRANCH.id))).at(-1);
+    return (await Array.fromAsync(applyBranch(parts, { id: BRANCH.id, sinceFork: null }))).at(-1);
   }
 }
 

@@ -1,18 +1,28 @@
 // Reapplies the writes of a quarantined branch in order, each at most once however often the branch is applied. Other
-// commands are skipped: sweeps and listener steps are obsolete, and a drop would delete newer writes.
+// commands are skipped: sweeps and listener steps are obsolete, and a drop would delete newer writes. So is a write
+// to a key that was written since the fork (branch-conflicts.ts).
 //
-// A command keeps its bytes and commit id, so a client that is still retrying gets its result. If the client has since
+// A command keeps its commit id, so a client that is still retrying gets its result. If the client has since
 // declared that id finished, it would be rejected. If the log shows no retry, the command then uses a branch id: one
 // client per branch and term, with the command's position in the term as its sequence. That is the same in every copy
 // of the branch (Raft's log matching).
 
 import { createHash } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { isTransient, KvorumError, type LogIndex, parseClientId, type Region, type Term } from "@kvorum/base";
-import { encodeKey, partsOfVersionstamp, singleKeyRange } from "@kvorum/keyspace";
+import {
+  bytesToHex,
+  isTransient,
+  KvorumError,
+  type LogIndex,
+  parseClientId,
+  type Region,
+  type Term,
+} from "@kvorum/base";
+import { encodeKey, partsOfVersionstamp, READ_RANGES_MAX, singleKeyRange, type Versionstamp } from "@kvorum/keyspace";
 import {
   type AtomicWrite,
   COMMIT_WINDOW_MAX,
+  type Command,
   type CommitId,
   decodeCommand,
   decodePayload,
@@ -21,10 +31,11 @@ import {
   type Outcome,
   TOKEN_DATABASE,
 } from "@kvorum/kv";
-import type { BranchApplyProgress } from "@kvorum/protocol";
+import type { BranchApplyProgress, BranchApplyRequest, SinceFork } from "@kvorum/protocol";
 import type { BranchStore } from "@kvorum/replica";
 import { branchEntries } from "@kvorum/replica";
 import { mustFindBranch } from "./branch-commands.ts";
+import { BranchConflicts, type Conflict, type CurrentKeys, keysOf, nameOf, withGuards } from "./branch-conflicts.ts";
 import { BRANCH_APPLIED_POLL_MS, BRANCH_COMMIT_TIMEOUT_MS } from "./limits.ts";
 import { SurvivingCommits, type SurvivingLog } from "./surviving-commits.ts";
 
@@ -37,67 +48,109 @@ export interface BranchApplicationParts {
 }
 
 const CLIENT_ID_HEX_DIGITS = 32;
+const NO_PROGRESS: BranchApplyProgress = {
+  applied: 0,
+  checkFailed: 0,
+  alreadyThere: 0,
+  skipped: 0,
+  skippedKeys: [],
+  refused: 0,
+  refusal: null,
+};
 
 /**
  * Yields the counts initially and after each entry. An entry's commands were concurrent, and are submitted
- * concurrently.
+ * concurrently unless they share a key.
  * @throws KvorumError invalid_argument — there is no such branch
  * @throws KvorumError (transient) — the cluster is not accepting commits; retry from the start
  */
-export async function* applyBranch(parts: BranchApplicationParts, id: string): AsyncGenerator<BranchApplyProgress> {
+export async function* applyBranch(
+  parts: BranchApplicationParts,
+  { id, sinceFork }: BranchApplyRequest,
+): AsyncGenerator<BranchApplyProgress> {
   const branch = mustFindBranch(parts.branches, id);
-  let progress: BranchApplyProgress = { applied: 0, checkFailed: 0, alreadyThere: 0, refused: 0, refusal: null };
+  let progress = NO_PROGRESS;
   yield progress;
-  const application = await Application.begin(parts, branch.forkIndex);
+  const application = await Application.begin(parts, branch.forkIndex, sinceFork);
   const placeInTerm = new Map<Term, number>();
   for (const entry of branchEntries(parts.branches, branch)) {
     if (entry.kind === "commands") {
-      const fates = await Promise.all(
-        decodePayload(entry.payload).map((command) => {
-          const place = (placeInTerm.get(entry.term) ?? 0) + 1;
-          placeInTerm.set(entry.term, place);
-          return application.commit(command, commitIdOf(id, entry.term, place));
-        }),
-      );
-      progress = fates.reduce(counted, progress);
+      const steps = decodePayload(entry.payload).map((bytes): Step => {
+        const place = (placeInTerm.get(entry.term) ?? 0) + 1;
+        placeInTerm.set(entry.term, place);
+        return { command: decodeCommand(bytes), substitute: commitIdOf(id, entry.term, place) };
+      });
+      progress = { ...progress, skippedKeys: [] };
+      for (const batch of splitAtSharedKeys(steps)) {
+        progress = (await application.commitAll(batch)).reduce(counted, progress);
+      }
       yield progress;
     }
   }
 }
 
+interface Step {
+  readonly command: Command;
+  readonly substitute: CommitId;
+}
+
 type Fate =
-  | { readonly kind: "applied" | "checkFailed" | "alreadyThere" }
+  | Conflict
+  | { readonly kind: "applied" | "alreadyThere" }
   /** Not a client commit. */
-  | { readonly kind: "passedOver" }
-  | { readonly kind: "refused"; readonly why: string };
+  | { readonly kind: "passedOver" };
 
 class Application {
   readonly #parts: BranchApplicationParts;
   readonly #surviving: SurvivingCommits;
+  readonly #conflicts: BranchConflicts;
   /** An upper bound on the index of every commit made before this run began. */
   readonly #startIndex: LogIndex;
 
-  private constructor(parts: BranchApplicationParts, surviving: SurvivingCommits, startIndex: LogIndex) {
+  private constructor(
+    parts: BranchApplicationParts,
+    surviving: SurvivingCommits,
+    conflicts: BranchConflicts,
+    startIndex: LogIndex,
+  ) {
     this.#parts = parts;
     this.#surviving = surviving;
+    this.#conflicts = conflicts;
     this.#startIndex = startIndex;
   }
 
-  static async begin(parts: BranchApplicationParts, forkIndex: LogIndex): Promise<Application> {
-    const surviving = new SurvivingCommits(parts.log, forkIndex);
+  static async begin(
+    parts: BranchApplicationParts,
+    forkIndex: LogIndex,
+    sinceFork: SinceFork | null,
+  ): Promise<Application> {
+    const surviving = new SurvivingCommits(parts.log, forkIndex, sinceFork);
     const startIndex = await newestIndex(parts);
     await readUpTo(parts.log, surviving, startIndex);
-    return new Application(parts, surviving, startIndex);
+    return new Application(parts, surviving, new BranchConflicts(forkIndex, sinceFork), startIndex);
+  }
+
+  /** @param steps no two of them share a key */
+  async commitAll(steps: readonly Step[]): Promise<readonly Fate[]> {
+    const read = await Promise.all(
+      steps.map(async (step) => ({
+        step,
+        current: step.command.kind === "write" ? await readKeys(this.#parts, step.command.write) : new Map(),
+      })),
+    );
+    return await Promise.all(read.map(({ step, current }) => this.#commit(step, current)));
   }
 
   /** Submits synchronously, if at all, so that commands keep their order. */
-  async commit(bytes: Uint8Array, substitute: CommitId): Promise<Fate> {
-    const command = decodeCommand(bytes);
+  async #commit({ command, substitute }: Step, current: CurrentKeys): Promise<Fate> {
     switch (command.kind) {
       case "write":
         return addsToken(command.write)
           ? { kind: "refused", why: "a token is not added again: make a new one with kvorum token add" }
-          : this.#commitWrite(command.write, bytes, substitute);
+          : (this.#findSettled(command.write.commitId ?? substitute) ??
+              this.#findSettled(substitute) ??
+              this.#conflicts.find(command.write, current) ??
+              this.#commitWrite(withGuards(command.write, current), substitute));
       case "drop_database":
         return { kind: "refused", why: `the drop of database ${JSON.stringify(command.database)} is not repeated` };
       case "queue":
@@ -106,28 +159,33 @@ class Application {
     }
   }
 
-  async #commitWrite(write: AtomicWrite, command: Uint8Array, substitute: CommitId): Promise<Fate> {
+  #findSettled(commitId: CommitId): Fate | undefined {
+    const versionstamp = this.#surviving.findVersionstamp(commitId);
+    if (versionstamp === undefined) {
+      return undefined;
+    }
+    this.#conflicts.addOwn(versionstamp);
+    return { kind: "alreadyThere" };
+  }
+
+  async #commitWrite(write: AtomicWrite, substitute: CommitId): Promise<Fate> {
     const { commitId } = write;
     if (commitId === null) {
       return this.#fateOf(await this.#submit({ ...write, commitId: substitute }));
     }
-    switch (this.#surviving.fateOf(commitId)) {
-      case "settled":
-        return { kind: "alreadyThere" };
-      case "finished":
-        return this.#commitAs(write, substitute);
-      case "open": {
-        const outcome = await this.#submit(write, command);
-        return isReused(outcome) ? this.#commitRefused(write, commitId, substitute) : this.#fateOf(outcome);
-      }
+    if (this.#surviving.isFinished(commitId)) {
+      return this.#commitAs(write, substitute);
     }
+    const outcome = await this.#submit(write);
+    return isReused(outcome) ? this.#commitRefused(write, commitId, substitute) : this.#fateOf(outcome);
   }
 
   /** The client advanced while this was in flight, or in the compacted part of the log. */
   async #commitRefused(write: AtomicWrite, commitId: CommitId, substitute: CommitId): Promise<Fate> {
     await readUpTo(this.#parts.log, this.#surviving, await newestIndex(this.#parts));
-    if (this.#surviving.fateOf(commitId) === "settled") {
-      return { kind: "alreadyThere" };
+    const settled = this.#findSettled(commitId);
+    if (settled !== undefined) {
+      return settled;
     }
     return this.#surviving.isComplete
       ? this.#commitAs(write, substitute)
@@ -142,14 +200,14 @@ class Application {
     return isReused(outcome) ? { kind: "alreadyThere" } : this.#fateOf(outcome);
   }
 
-  #submit(write: AtomicWrite, command?: Uint8Array): Promise<Outcome> {
-    const encoded = command === undefined ? {} : { command };
-    return submit(this.#parts, { kind: "commit", write, ...encoded, timeoutMs: BRANCH_COMMIT_TIMEOUT_MS });
+  #submit(write: AtomicWrite): Promise<Outcome> {
+    return submit(this.#parts, { kind: "commit", write, timeoutMs: BRANCH_COMMIT_TIMEOUT_MS });
   }
 
   #fateOf(outcome: Outcome): Fate {
     switch (outcome.kind) {
       case "committed": {
+        this.#conflicts.addOwn(outcome.versionstamp);
         const { index } = partsOfVersionstamp(outcome.versionstamp);
         return { kind: index > this.#startIndex ? "applied" : "alreadyThere" };
       }
@@ -164,6 +222,26 @@ class Application {
         throw new KvorumError("internal", `a commit was answered with ${outcome.kind}`);
     }
   }
+}
+
+/** A command's keys are read before it is submitted, so it must wait for the earlier commands on those keys. */
+function splitAtSharedKeys(steps: readonly Step[]): readonly (readonly Step[])[] {
+  const batches: Step[][] = [[]];
+  const used = new Set<string>();
+  for (const step of steps) {
+    const write = step.command.kind === "write" ? step.command.write : undefined;
+    const names =
+      write === undefined ? [] : keysOf(write).map((key) => nameOf({ database: write.database ?? "", key }));
+    if (names.some((name) => used.has(name))) {
+      batches.push([]);
+      used.clear();
+    }
+    batches.at(-1)?.push(step);
+    for (const name of names) {
+      used.add(name);
+    }
+  }
+  return batches;
 }
 
 /** The token may have been revoked since the fork, without a trace. Revocations are reapplied like any write. */
@@ -188,6 +266,9 @@ function counted(progress: BranchApplyProgress, fate: Fate): BranchApplyProgress
     return progress;
   }
   const more = { ...progress, [fate.kind]: progress[fate.kind] + 1 };
+  if (fate.kind === "skipped") {
+    return { ...more, skippedKeys: [...more.skippedKeys, ...fate.keys] };
+  }
   return fate.kind === "refused" ? { ...more, refusal: fate.why } : more;
 }
 
@@ -204,16 +285,39 @@ function submit({ gateway, region }: BranchApplicationParts, operation: Operatio
   return new Promise((resolve) => gateway.submit(operation, { clientRegion: region }, resolve));
 }
 
-/** An upper bound on all commits before this call, obtained by a strong read at the leader. */
+/** An upper bound on all commits before this call. */
 async function newestIndex(parts: BranchApplicationParts): Promise<LogIndex> {
+  const { provenance } = await readStrongly(parts, "", [encodeKey(["kvorum"])]);
+  return partsOfVersionstamp(provenance.versionstamp).index;
+}
+
+async function readKeys(parts: BranchApplicationParts, write: AtomicWrite): Promise<CurrentKeys> {
+  const keys = keysOf(write);
+  const current = new Map<string, Versionstamp | null>();
+  for (let from = 0; from < keys.length; from += READ_RANGES_MAX) {
+    const some = keys.slice(from, from + READ_RANGES_MAX);
+    const { ranges } = await readStrongly(parts, write.database ?? "", some);
+    for (const [i, key] of some.entries()) {
+      current.set(bytesToHex(key), ranges[i]?.[0]?.versionstamp ?? null);
+    }
+  }
+  return current;
+}
+
+async function readStrongly(
+  parts: BranchApplicationParts,
+  database: string,
+  keys: readonly Uint8Array[],
+): Promise<Extract<Outcome, { readonly kind: "read" }>> {
   const outcome = await submit(parts, {
     kind: "read",
-    ranges: [{ ...singleKeyRange(encodeKey(["kvorum"])), limit: 1, reverse: false }],
+    database,
+    ranges: keys.map((key) => ({ ...singleKeyRange(key), limit: 1, reverse: false })),
     consistency: { level: "strong" },
     timeoutMs: BRANCH_COMMIT_TIMEOUT_MS,
   });
   if (outcome.kind === "read") {
-    return partsOfVersionstamp(outcome.provenance.versionstamp).index;
+    return outcome;
   }
   throw outcome.kind === "failed"
     ? new KvorumError(outcome.code, outcome.message)

@@ -4,7 +4,9 @@
 // The log is interpreted as by the state machine: a command whose sequence was already declared finished had no effect,
 // and is ignored.
 import { type ClientId, createLogIndex, type LogIndex } from "@kvorum/base";
+import type { Versionstamp } from "@kvorum/keyspace";
 import { COMMIT_WINDOW_MAX, type CommitId } from "@kvorum/kv";
+import type { SinceFork } from "@kvorum/protocol";
 import type { CommitRecord } from "@kvorum/replica";
 
 /** This node's log. Implemented by Replica. */
@@ -14,17 +16,10 @@ export interface SurvivingLog {
   commitRecords(from: LogIndex, to: LogIndex): Iterable<readonly CommitRecord[]>;
 }
 
-export type CommitDisposition =
-  /** The client retried it, or it was applied from the branch, so it has an outcome. */
-  | "settled"
-  /** Never retried, and the client declared it finished. It would be rejected under its own id. */
-  | "finished"
-  /** The write can be committed under its own id, as far as is known. */
-  | "open";
-
 interface Client {
   floor: number;
-  readonly settled: Set<number>;
+  /** Where each sequence first appears. */
+  readonly settled: Map<number, Versionstamp>;
 }
 
 /** Mutable: `read` adds the entries applied since the last call. */
@@ -34,13 +29,17 @@ export class SurvivingCommits {
   readonly #isComplete: boolean;
   #next: LogIndex;
 
-  constructor(log: SurvivingLog, forkIndex: LogIndex) {
+  /** @param sinceFork from the leader's log, which may have entries that this node's lacks */
+  constructor(log: SurvivingLog, forkIndex: LogIndex, sinceFork: SinceFork | null) {
     this.#log = log;
     this.#next = createLogIndex(forkIndex + 1);
-    this.#isComplete = log.status.firstIndex <= this.#next;
+    this.#isComplete = log.status.firstIndex <= (sinceFork?.lastIndex ?? forkIndex) + 1;
+    for (const record of sinceFork?.commits ?? []) {
+      this.#take(record);
+    }
   }
 
-  /** Whether the log still has every entry since the fork. If not, only the state machine can reject a duplicate. */
+  /** Whether every entry since the fork is known. If not, only the state machine can reject a duplicate. */
   get isComplete(): boolean {
     return this.#isComplete;
   }
@@ -55,23 +54,25 @@ export class SurvivingCommits {
     this.#next = createLogIndex(Math.max(this.#next, appliedIndex + 1));
   }
 
-  fateOf({ clientId, sequence }: CommitId): CommitDisposition {
-    const client = this.#clients.get(clientId);
-    if (client?.settled.has(sequence)) {
-      return "settled";
-    }
-    return this.#isComplete && client !== undefined && sequence < client.floor ? "finished" : "open";
+  /** Whether its client has declared it finished, so that it would be rejected under its own id. */
+  isFinished({ clientId, sequence }: CommitId): boolean {
+    return this.#isComplete && sequence < (this.#clients.get(clientId)?.floor ?? 1);
   }
 
-  #take({ clientId, sequence, finishedBelow }: CommitRecord): void {
+  /** Undefined unless the client has retried it, or it was applied from the branch. */
+  findVersionstamp({ clientId, sequence }: CommitId): Versionstamp | undefined {
+    return this.#clients.get(clientId)?.settled.get(sequence);
+  }
+
+  #take({ versionstamp, clientId, sequence, finishedBelow }: CommitRecord): void {
     if (clientId === null) {
       return;
     }
-    const client = this.#clients.get(clientId) ?? { floor: 1, settled: new Set() };
+    const client = this.#clients.get(clientId) ?? { floor: 1, settled: new Map() };
     this.#clients.set(clientId, client);
     client.floor = Math.max(client.floor, finishedBelow, sequence - COMMIT_WINDOW_MAX + 1);
-    if (sequence >= client.floor) {
-      client.settled.add(sequence);
+    if (sequence >= client.floor && !client.settled.has(sequence)) {
+      client.settled.set(sequence, versionstamp);
     }
   }
 }

@@ -1,9 +1,11 @@
 // kvorum branch list | show | export | apply | certificate: inspects and recovers quarantined branches.
 
-import { counted, EPOCH_MAX } from "@kvorum/base";
-import { certifyLater } from "@kvorum/cluster";
+import { counted, EPOCH_MAX, KvorumError } from "@kvorum/base";
+import { certifyLater, readSinceFork } from "@kvorum/cluster";
+import { decodeCommand } from "@kvorum/kv";
 import { type ClusterRecord, LiveOperator, mustFindCluster, mustFindDatacenter, withAdmin } from "@kvorum/launchers";
-import type { BranchApplyProgress } from "@kvorum/protocol";
+import type { BranchApplyProgress, SinceFork } from "@kvorum/protocol";
+import { findLeader } from "@kvorum/replica";
 import { resolveOutputPath, STDOUT_PATH, writeOutputFile } from "@kvorum/runtime/files";
 import { Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -12,7 +14,7 @@ import { CliCommand, integerBetween } from "../input/options.ts";
 import { BRANCH_LIMIT_DEFAULT, BRANCH_LIMIT_MAX } from "../limits.ts";
 import { formatTable } from "../output/table.ts";
 import { certificateDocument } from "./branch/certificate-document.ts";
-import { type CommandDocument, commandDocument } from "./branch/command-document.ts";
+import { type CommandDocument, commandDocument, keyDocument } from "./branch/command-document.ts";
 import { formatLost } from "./branch/failover-text.ts";
 import { type FoundBranch, findBranches, mustFindBranch } from "./branch/find-branches.ts";
 
@@ -90,9 +92,7 @@ function createExportCommand(context: CliContext): CliCommand {
 
 function createApplyCommand(context: CliContext): CliCommand {
   return new CliCommand("apply")
-    .description(
-      "reapply a quarantined branch's writes in order, skipping any that fail a check or are already applied",
-    )
+    .description("reapply a quarantined branch's writes in order, except to keys that were written since the fork")
     .argument("<id>", "an id from `branch list`")
     .examples(`kvorum branch apply ${EXAMPLE_ID}`)
     .action((id: string, options: BranchOptions) =>
@@ -102,22 +102,49 @@ function createApplyCommand(context: CliContext): CliCommand {
 
 async function apply(context: CliContext, record: ClusterRecord, id: string): Promise<CommandReport> {
   const branch = await mustFindBranch(record, id);
+  const sinceFork = await readLeadersLog(record, branch);
+  // By their text, since several writes may have one key.
+  const skippedKeys = new Map<string, object>();
   const total = await withKeeper(record, branch, async (admin) => {
     let last: BranchApplyProgress | undefined;
-    for await (const progress of admin.applyBranch(id)) {
+    for await (const progress of admin.applyBranch({ id, sinceFork })) {
       last = progress;
-      const done = progress.applied + progress.checkFailed + progress.alreadyThere + progress.refused;
+      for (const { database, key } of progress.skippedKeys) {
+        const document = { database, key: keyDocument(key) };
+        skippedKeys.set(`${database} ${JSON.stringify(document.key)}`.trim(), document);
+      }
+      const done =
+        progress.applied + progress.checkFailed + progress.alreadyThere + progress.skipped + progress.refused;
       // An entry may hold many commands or none, so the fraction of entries is the best progress estimate.
       context.progress.show(`applying ${id}`, Math.min(1, done / (branch.lastIndex - branch.firstIndex + 1)));
     }
     return last;
   });
-  const complete = total !== undefined && total.checkFailed + total.refused === 0;
+  const complete = total !== undefined && total.checkFailed + total.skipped + total.refused === 0;
   return {
-    document: { ok: complete, id, ...total },
-    text: total === undefined ? `${id} is empty\n` : `${formatProgress(total)}\n`,
+    document: { ok: complete, id, ...total, skippedKeys: [...skippedKeys.values()] },
+    text:
+      total === undefined ? `${id} is empty\n` : `${formatProgress(total)}\n${formatSkipped([...skippedKeys.keys()])}`,
     exitCode: complete ? 0 : 1,
   };
+}
+
+/** @throws KvorumError no_leader */
+async function readLeadersLog(record: ClusterRecord, branch: FoundBranch): Promise<SinceFork | null> {
+  using operator = new LiveOperator(record);
+  const leader = findLeader(await operator.awaitLeaderStatuses());
+  if (leader === undefined) {
+    throw new KvorumError("no_leader", `cannot apply ${branch.id}: no leader answers`, {
+      remedy: "kvorum doctor shows why",
+    });
+  }
+  const batches = await withKeeper(record, branch, (admin) => Array.fromAsync(admin.readBranch(branch.id)));
+  const commands = batches.flat().map(({ command }) => decodeCommand(command));
+  return await readSinceFork(
+    (fromIndex) => operator.readLog(leader.datacenter, fromIndex),
+    branch.forkIndex,
+    commands.flatMap((command) => (command.kind === "write" ? [command.write] : [])),
+  );
 }
 
 /** Asks the datacenter that has the longest copy. */
@@ -208,9 +235,24 @@ function formatCommands({ paint }: CliContext, branch: FoundBranch, commands: re
   return `${lines.join("")}${paint.faint(`${count} · kept by ${branch.datacenters.join(", ")}`)}\n`;
 }
 
-function formatProgress({ applied, checkFailed, alreadyThere, refused, refusal }: BranchApplyProgress): string {
+function formatProgress({
+  applied,
+  checkFailed,
+  alreadyThere,
+  skipped,
+  refused,
+  refusal,
+}: BranchApplyProgress): string {
   const refusals = refusal === null ? "" : ` (the last: ${refusal})`;
-  return `applied ${applied} · check failed ${checkFailed} · already there ${alreadyThere} · refused ${refused}${refusals}`;
+  return `applied ${applied} · check failed ${checkFailed} · already there ${alreadyThere} · skipped ${skipped} · refused ${refused}${refusals}`;
+}
+
+function formatSkipped(keys: readonly string[]): string {
+  const lines = keys.map((key) => `  ${key}\n`).join("");
+  return (
+    lines &&
+    `these keys were written since the fork, and keep their values; kvorum branch export has the older ones:\n${lines}`
+  );
 }
 
 interface CertificateOptions extends OutputOptions {

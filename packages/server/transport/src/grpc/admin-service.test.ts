@@ -41,7 +41,7 @@ test("Admin: a branch is listed, read and reapplied, each as a stream", async ()
     [1, 5, 5],
     [1, 6, 6],
   ]);
-  const progress = await Array.fromAsync(admin.applyBranch(FAKE_BRANCH.id));
+  const progress = await Array.fromAsync(admin.applyBranch({ id: FAKE_BRANCH.id, sinceFork: null }));
   expect(progress.map(({ refused, refusal }) => ({ refused, refusal }))).toEqual([
     { refused: 0, refusal: null },
     { refused: 1, refusal: "sequence 3 was declared finished" },
