@@ -4,6 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { firstLine, isAlive, type UpDocument, Workplace } from "../../support/kvorum.ts";
+import { resultOf } from "../../support/run-process.ts";
 
 test("up: stays until it is interrupted, then leaves nothing and exits with 0", async () => {
   await using workplace = new Workplace();
@@ -101,7 +102,7 @@ test("down --all: shows what it would end, and leaves a cluster alone whose `up`
   await using workplace = new Workplace();
   const up = workplace.start("up", "--topology", "local", "--json");
   const attached = JSON.parse(await firstLine(up)) as UpDocument;
-  const detached = await workplace.json<UpDocument>("up", "--topology", "local", "--detach");
+  const detached = await workplace.json<UpDocument>("up", "--topology", "local", "--detach", "--new-ports");
   const ended = { cluster: detached.cluster, stopped: ["local-a", "local-b", "local-c"], killed: [], dataKept: false };
   // Other runs of this user may have left something behind, too.
   const found = {
@@ -198,7 +199,7 @@ interface LinksDocument {
   readonly links: readonly { readonly measuredRttMs: number; readonly deviationMs: number | null }[];
 }
 
-test("up: a project gets the same address and token at every start, and is told when it cannot", {
+test("up: a project gets the same address and token at every start, and a second cluster needs --new-ports", {
   tags: ["full"],
 }, async () => {
   await using workplace = new Workplace();
@@ -208,7 +209,25 @@ test("up: a project gets the same address and token at every start, and is told 
     return { accessToken, urls: datacenters.flatMap(({ grpc, http }) => [grpc, http]) };
   };
   const first = await workplace.run(...words);
-  expect((await workplace.run(...words)).stderr).toContain("the usual ports are in use, so this cluster has others");
+  expect(await workplace.run(...words.slice(0, -1))).toMatchObject({
+    exitCode: 3,
+    stderr: expect.stringMatching(/is already running on them.*kvorum down.*--new-ports/s),
+  });
+  expect(addressOf(await workplace.run(...words, "--new-ports"))).not.toEqual(addressOf(first));
   await workplace.json("down", "--all");
   expect(addressOf(await workplace.run(...words))).toEqual(addressOf(first));
+});
+
+test("up: ends when down removes its cluster during the start", async () => {
+  await using workplace = new Workplace();
+  const up = workplace.start("up", "--topology", "local", "--detach");
+  const result = resultOf(up);
+  await new Promise<void>((resolve) => {
+    up.stderr?.on("data", (chunk) => String(chunk).includes("waiting for a leader") && up.kill("SIGSTOP") && resolve());
+  });
+  await workplace.json("down").finally(() => up.kill("SIGCONT"));
+  expect(await result).toMatchObject({
+    exitCode: 3,
+    stderr: expect.stringContaining("another command stopped the cluster while it was starting"),
+  });
 });

@@ -20,7 +20,7 @@ test("up --data: a running cluster is locked through a symlink, and its copy is 
   expect((await workplace.run(...UP, "link")).stderr).toContain("is already running");
 
   cpSync(pathOf("original"), pathOf("copy"), { recursive: true });
-  await workplace.json(...UP, "copy");
+  await workplace.json(...UP, "copy", "--new-ports");
   await workplace.json("set", '["a"]', "2", "--cluster", "original");
   expect(await workplace.json("get", '["a"]', "--cluster", "copy")).toMatchObject({ value: 1 });
   await workplace.json("down", "--cluster", "copy");

@@ -68,10 +68,10 @@ test("a dead primary region: get says where reads work and how to restore writes
   expect((await workplace.run("fault", "restart", "east")).stdout).toBe("east-b is restarted\n");
 });
 
-test("a second up: starts, after warning of the running cluster and how to address it", {
+test("a second up --new-ports: names the running cluster and how to address it", {
   tags: ["full"],
 }, async () => {
-  const { exitCode, stderr } = await workplace.run("up", "--topology", "local", "--detach");
+  const { exitCode, stderr } = await workplace.run("up", "--topology", "local", "--detach", "--new-ports");
   expect(exitCode).toBe(0);
   const [, other = ""] = /a cluster is already running here: .*\n.* kvorum status --cluster (\S+),/.exec(stderr) ?? [];
   expect(await workplace.json("status", "--cluster", other)).toMatchObject({ primaryRegion: "west" });

@@ -1,9 +1,9 @@
 // kvorum up: a cluster of local processes, until Ctrl-C, or until `kvorum down` with --detach.
 
-import { relative, resolve } from "node:path";
+import { relative } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { KvorumError, shellWord } from "@kvorum/base";
-import { type ClusterStatus, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
+import { type ClusterStatus, clusterFlagOf, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import {
   type ClusterRecord,
   findProcess,
@@ -53,6 +53,7 @@ interface UpOptions extends OutputOptions {
   readonly lag?: Lags;
   readonly data?: string;
   readonly restore?: string;
+  readonly newPorts?: boolean;
   readonly processes?: number;
   readonly wan: boolean;
   readonly detach?: boolean;
@@ -76,6 +77,7 @@ export function createUpCommand(context: CliContext): Command {
       "persistent data directory; existing data is reused (default: temporary, removed by `kvorum down`)",
     )
     .option("--restore <backup>", "initialize the empty --data directory from a `kvorum backup` file")
+    .option("--new-ports", "use free ports instead of the saved ones, to run beside another cluster")
     .option("--pause-timers", "expire no keys and deliver no queue messages in this run, to inspect restored data")
     .option("--no-wan", "disable the emulated WAN, so that links add no latency")
     .addOption(processesOption())
@@ -137,7 +139,6 @@ function settingsFrom({ leaseReads, regionLease, logKept, pauseTimers }: UpOptio
 
 async function runUp(context: CliContext, options: UpOptions): Promise<void> {
   await runInterruptible(context, options, async (interruption) => {
-    warnOfOthers(context, options);
     await restoreFirst(context, options, interruption);
     const launched = await launch(context, options, interruption);
     await using shown = await showConsole(context, options, launched.record);
@@ -158,16 +159,6 @@ async function runUp(context: CliContext, options: UpOptions): Promise<void> {
   });
 }
 
-/** Programs may want several clusters; a user who has forgotten one is shown how to address each. */
-function warnOfOthers({ directory, stderr, errorPaint }: CliContext, { data }: UpOptions): void {
-  const others = findRunningClusters(directory);
-  const [other] = others;
-  const isSame = data !== undefined && others.some((running) => running.directory === resolve(directory, data));
-  if (other !== undefined && !isSame) {
-    stderr.write(errorPaint.warning(otherClusterText(other, { startDirectory: directory, nowMs: Date.now() })));
-  }
-}
-
 /** @throws KvorumError invalid_argument — --restore without a target directory */
 async function restoreFirst(context: CliContext, options: UpOptions, interruption: Interruption): Promise<void> {
   const { restore: file, data } = options;
@@ -183,7 +174,8 @@ async function restoreFirst(context: CliContext, options: UpOptions, interruptio
 async function launch(context: CliContext, options: UpOptions, interruption: Interruption): Promise<LaunchedCluster> {
   const topology = withLags(loadTopologyOption(context, options.topology, options), options.lag);
   const { progress } = context;
-  using address = new ProjectAddress(context.directory);
+  using address = new ProjectAddress(context.directory, { takesNewPorts: options.newPorts ?? false });
+  const others = findRunningClusters(context.directory);
   const launched = await launchCluster({
     address,
     startDirectory: context.directory,
@@ -198,15 +190,18 @@ async function launch(context: CliContext, options: UpOptions, interruption: Int
     signal: interruption.signal,
     onProgress: progress.show,
     onRecord: (record) => interruption.setLastResort(() => killNow(record)),
-  }).finally(() => progress.clear());
+  })
+    .catch((error: unknown) => {
+      throw namePortHolder(error, others);
+    })
+    .finally(() => progress.clear());
   const warn = (text: string): void => void context.stderr.write(`${context.errorPaint.warning(text)}\n`);
+  // Programs may want several clusters; a user who has forgotten one is shown how to address each.
+  if (others[0] !== undefined) {
+    warn(otherClusterText(others[0], { startDirectory: context.directory, nowMs: Date.now() }));
+  }
   for (const message of launched.ignored) {
     warn(message);
-  }
-  if (launched.lostPort !== undefined) {
-    warn(
-      `the usual ports are in use, so this cluster has others: programs that open port ${launched.lostPort} will not reach it`,
-    );
   }
   for (const { datacenter } of launched.status.datacenters.filter(({ node }) => node?.isDiskFull)) {
     warn(`the disk of ${datacenter} is full, so it takes no new data: enlarge the disk, or remove other files from it`);
@@ -219,6 +214,10 @@ async function launch(context: CliContext, options: UpOptions, interruption: Int
       `neither this directory nor your state directory is writable, so other commands need --cluster ${shellWord(launched.record.directory)}`,
     );
   }
+  // A running cluster keeps the project's address.
+  if (others.some(({ accessToken }) => accessToken === address.accessToken)) {
+    return launched;
+  }
   await address.save(launched.record).catch((error: unknown) => {
     // A data directory keeps its own ports and token.
     if (launched.record.keepsData) {
@@ -227,6 +226,18 @@ async function launch(context: CliContext, options: UpOptions, interruption: Int
     warn(`the next start may have other ports: cannot write ${address.file}: ${KvorumError.from(error).message}`);
   });
   return launched;
+}
+
+/** The usual holder of a saved port is the project's own cluster, which the user has forgotten. */
+function namePortHolder(error: unknown, running: readonly ClusterRecord[]): unknown {
+  const { code, details } = KvorumError.from(error);
+  const holder = running.find(({ datacenters }) => datacenters.some(({ grpcPort }) => grpcPort === details.port));
+  return code === "port_busy" && holder !== undefined
+    ? new KvorumError(code, `cannot start the cluster on its saved ports: ${holder.id} is already running on them`, {
+        remedy: `stop it with kvorum down${clusterFlagOf(holder.directory)}\nor, to run both, add --new-ports`,
+        cause: error,
+      })
+    : error;
 }
 
 /** Serves the console while this command runs; null if it detaches or the console is disabled. */

@@ -6,9 +6,9 @@ const OTHER = { id: "deploy-60cdbbc2", directory: "/home/ada/play/.kvorum/cluste
 test("a second up: names the running cluster, its age, and how to address each", ({ skip }) => {
   skip(process.platform === "win32", "the expected text has POSIX paths");
   expect(otherClusterText(OTHER, { startDirectory: "/home/ada/play", nowMs: 250_000 })).toBe(
-    "a cluster is already running here: deploy-60cdbbc2, started 4 min ago; starting another, which commands will use by default\n" +
+    "a cluster is already running here: deploy-60cdbbc2, started 4 min ago; commands use the new one by default\n" +
       "  the previous one: kvorum status --cluster .kvorum/clusters/deploy-60cdbbc2, kvorum down --cluster .kvorum/clusters/deploy-60cdbbc2\n" +
-      "  to keep only the previous one: kvorum down, which stops the new one\n",
+      "  to keep only the previous one: kvorum down, which stops the new one",
   );
 });
 

@@ -5,7 +5,7 @@ import { KvorumError } from "@kvorum/base";
 import { datacentersOf } from "@kvorum/wan";
 import type { DatacenterRecord } from "../live/cluster-record.ts";
 import type { ComposeDirectory } from "./compose-directory.ts";
-import { COMPOSE_UP, CONTAINER_PORTS, PORT_OFFSET_MAX } from "./compose-file.ts";
+import { COMPOSE_UP, CONTAINER_PORTS } from "./compose-file.ts";
 import { type ComposeModel, topologyOf } from "./compose-model.ts";
 import { releaseAdvice } from "./data-owner.ts";
 import type { Container, PublishedPort } from "./engine-containers.ts";
@@ -13,12 +13,9 @@ import type { Container, PublishedPort } from "./engine-containers.ts";
 export type Address = Pick<DatacenterRecord, "host" | "grpcPort" | "httpPort">;
 
 /** A project's gRPC and HTTP ports are 1,000 apart, so offsets that differ by this much never collide. */
-const PORT_OFFSET_STEP = 10_000;
-/** The offsets that are advised when the usual ports are in use. */
-export const PORT_OFFSETS: readonly number[] = Array.from(
-  { length: PORT_OFFSET_MAX / PORT_OFFSET_STEP },
-  (_, i) => (i + 1) * PORT_OFFSET_STEP,
-);
+const PORT_OFFSET_STEP = 2_000;
+/** The offsets that are advised when the usual ports are in use. With larger ones, outgoing connections could take the ports. */
+export const PORT_OFFSETS: readonly number[] = Array.from({ length: 8 }, (_, i) => 10_000 + i * PORT_OFFSET_STEP);
 
 /**
  * A running container's own ports take precedence over the file, which may have changed since. Without an engine, nothing is verified.

@@ -5,6 +5,7 @@
 // others. Until they run, a listener on the block's last port does.
 import { randomInt } from "node:crypto";
 import { createServer, type Server } from "node:net";
+import { KvorumError } from "@kvorum/base";
 import { PORT_ATTEMPTS_MAX, PORT_BLOCK, PORT_CLAIM_MS, PORT_MAX, PORT_MIN } from "../limits.ts";
 
 const BLOCKS = (PORT_MAX + 1 - PORT_MIN) / PORT_BLOCK;
@@ -28,6 +29,46 @@ export async function findFreePorts(
   const ports = asWanted.map((server) => (server === null ? (spare.shift() ?? 0) : portOf(server)));
   await Promise.all([...asWanted.filter((server) => server !== null), ...others].map(close));
   return ports;
+}
+
+/** The first of `ports` that is in use. */
+export async function findBusyPort(ports: readonly number[], host: string): Promise<number | undefined> {
+  const servers = await Promise.all(ports.map((port) => tryListen(host, port)));
+  await Promise.all(servers.filter((server) => server !== null).map(close));
+  return ports.find((_, i) => servers[i] === null);
+}
+
+/**
+ * Programs have a cluster's saved ports in their settings. If it started on others, they would write to whatever listens on those.
+ * @param found what findFreePorts gave for the saved ones
+ * @throws KvorumError port_busy
+ */
+export function requireSavedPorts(saved: readonly number[], found: readonly number[]): void {
+  const busy = saved.find((port) => port !== 0 && !found.includes(port));
+  if (busy !== undefined) {
+    throw savedPortError(busy);
+  }
+}
+
+/**
+ * Keeps other clusters from the block of the saved `port` until `signal` is aborted.
+ * @throws KvorumError port_busy — another cluster is starting there
+ */
+export async function claimSavedBlock(port: number, host: string, signal: AbortSignal): Promise<void> {
+  const claim = await tryListen(host, claimPortOf(port));
+  if (claim === null) {
+    throw savedPortError(claimPortOf(port));
+  }
+  hold(claim, signal);
+}
+
+function savedPortError(port: number): KvorumError {
+  return new KvorumError("port_busy", `cannot start the cluster on its saved ports: port ${port} is in use`, {
+    details: { port },
+    remedy:
+      "stop the program that has it; for a cluster, run kvorum down where it was started\n" +
+      "or, to run both, add --new-ports, and give your programs the new addresses",
+  });
 }
 
 /**

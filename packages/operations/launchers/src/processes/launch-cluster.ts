@@ -10,14 +10,14 @@ import { type ClusterStatus, changeRegionLease, clusterFlagOf } from "@kvorum/cl
 import { requireOutputDirectory, writeFailure } from "@kvorum/runtime/files";
 import { lockForSetup, providePrivateDirectory, refuseUnfinishedRestore } from "@kvorum/storage";
 import { votersOf } from "@kvorum/wan";
-import { PORT_ATTEMPTS_MAX } from "../limits.ts";
+import { PORT_ATTEMPTS_MAX, WATCH_INTERVAL_MS } from "../limits.ts";
 import { configureAdversary, configureWan } from "../live/active-faults.ts";
 import { awaitReady, needsOperator } from "../live/await-ready.ts";
 import { ClusterConnections } from "../live/cluster-connections.ts";
 import type { ClusterRecord, DatacenterRecord } from "../live/cluster-record.ts";
 import { saveFaults } from "../live/saved-faults.ts";
 import { type ClusterPlan, type ClusterSettings, createRecord, planCluster } from "./cluster-plan.ts";
-import { clearStopping } from "./cluster-processes.ts";
+import { clearStopping, isStopping } from "./cluster-processes.ts";
 import { prepareProgram } from "./compiled-code.ts";
 import { followDataLink } from "./data-link.ts";
 import { pathsOf } from "./datacenter-paths.ts";
@@ -49,8 +49,6 @@ export interface LaunchedCluster extends Pick<ClusterPlan, "ignored"> {
   readonly status: ClusterStatus;
   /** The datacenters that are down, because their disk has no space even for their configuration file. */
   readonly unstarted: readonly DatacenterId[];
-  /** A gRPC port that the project or the data directory had, and that this cluster could not get. */
-  readonly lostPort: number | undefined;
   /** Whether commands in the start directory find it without --cluster. */
   readonly isListed: boolean;
 }
@@ -58,7 +56,8 @@ export interface LaunchedCluster extends Pick<ClusterPlan, "ignored"> {
 /**
  * Starts a cluster and returns once it serves.
  * @throws KvorumError invalid_argument — its directory is not writable
- * @throws KvorumError port_busy — a chosen port was taken before use, five times in a row
+ * @throws KvorumError port_busy — a saved port is in use, or a chosen one was taken before use, five times in a row
+ * @throws KvorumError cluster_not_found — another command has stopped the cluster meanwhile
  * @throws KvorumError data_locked — the data directory's cluster is already starting or running
  * @throws KvorumError data_mismatch — the data directory holds other datacenters than the topology, or an unfinished restore
  * @throws KvorumError unreachable — a node did not start; the message says which and why
@@ -92,16 +91,20 @@ function lockDataDirectory({ startDirectory, dataDirectory }: ClusterSettings): 
   return lockForSetup(directory);
 }
 
-async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<LaunchedCluster> {
+async function launchOnce(plan: ClusterPlan, given: LaunchOptions): Promise<LaunchedCluster> {
+  const stopped = new AbortController();
+  const options = { ...given, signal: AbortSignal.any([given.signal, stopped.signal]) };
   const plain = await createRecord(plan, options);
   const certificates = (await options.provideCertificates?.(plain)) ?? null;
   const record = certificates === null ? plain : withTls(plain, certificates);
   options.onRecord(record);
+  let stopWatch: NodeJS.Timeout | undefined;
   try {
     providePrivateDirectory(record.directory);
     // The launcher owns even a detached cluster during start-up, so that it is not mistaken for an orphan.
     await writeClusterRecord({ ...record, launcherPid: process.pid });
     await clearStopping(record);
+    stopWatch = setInterval(() => isStopping(record) && stopped.abort(), WATCH_INTERVAL_MS);
     // A restarted cluster has no faults.
     await saveFaults(record, () => ({ instance: record.id }));
     const isListed = await listCluster(record, options.startDirectory);
@@ -117,13 +120,13 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
     }
     options.signal.throwIfAborted();
     await writeClusterRecord(record);
-    const usualPorts =
-      options.address?.accessToken === plan.accessToken
-        ? [options.address.usualPort]
-        : (plan.earlier?.datacenters.map(({ grpcPort }) => grpcPort) ?? []);
-    const lostPort = usualPorts.find((port) => !record.datacenters.some(({ grpcPort }) => grpcPort === port));
-    return { record, status, unstarted, lostPort, isListed, ignored: plan.ignored };
-  } catch (error) {
+    return { record, status, unstarted, isListed, ignored: plan.ignored };
+  } catch (thrown) {
+    // Whatever failed, it failed because the nodes were stopped.
+    const isStopped = stopWatch !== undefined && isStopping(record);
+    const error = isStopped
+      ? new KvorumError("cluster_not_found", "another command stopped the cluster while it was starting")
+      : thrown;
     if (needsOperator(error) && options.detached) {
       await writeClusterRecord(record);
       throw withRemedy(
@@ -132,7 +135,7 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
       );
     }
     // A failed start keeps its logs for the user; `kvorum down --all` removes them.
-    const keep = !options.signal.aborted && KvorumError.from(error).code !== "port_busy";
+    const keep = !isStopped && !options.signal.aborted && KvorumError.from(error).code !== "port_busy";
     await removeCluster(record, { keep });
     await removePointers(options.startDirectory, record.id);
     throw needsOperator(error)
@@ -141,6 +144,8 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
           `start it with kvorum up --detach and the same --data and --topology, which leaves the nodes running. Then:\n${error.remedy}`,
         )
       : error;
+  } finally {
+    clearInterval(stopWatch);
   }
 }
 

@@ -1,7 +1,7 @@
 // The ports and the access token that `kvorum up` gives a project's cluster at every start, so that a .env file stays valid.
 //
 // A project's first cluster takes the ports of the manual's samples if they are free. They are saved with a random token in
-// PROJECT/.kvorum/address.json. A cluster that finds the saved ports in use gets others, and leaves the file unchanged.
+// PROJECT/.kvorum/address.json. A cluster that finds the saved ports in use does not start.
 import { createHash, randomBytes, randomInt } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -10,7 +10,7 @@ import { writeJsonAtomic } from "@kvorum/runtime/files";
 import { z } from "zod";
 import { ACCESS_TOKEN_BYTES, SAMPLE_GRPC_PORT, SAMPLE_HTTP_PORT } from "../limits.ts";
 import type { ClusterRecord } from "../live/cluster-record.ts";
-import { claimPorts } from "./free-ports.ts";
+import { claimPorts, claimSavedBlock, findFreePorts, requireSavedPorts } from "./free-ports.ts";
 import { directoriesUpwards, excludeFromGit } from "./started-clusters.ts";
 
 const PROJECT_MARKERS = ["package.json", "deno.json", "deno.jsonc", ".git"];
@@ -27,48 +27,71 @@ export function isProject(directory: string): boolean {
 export class ProjectAddress implements Disposable {
   readonly file: string;
   readonly accessToken: string;
+  /** The user has asked for free ports in place of the saved ones, be they the project's or a data directory's. */
+  readonly takesNewPorts: boolean;
   readonly #saved: SavedAddress | null;
-  readonly #claims = new AbortController();
+  #claims = new AbortController();
 
   /** @throws KvorumError invalid_config — the file is damaged */
-  constructor(startDirectory: string) {
+  constructor(startDirectory: string, { takesNewPorts = false }: { readonly takesNewPorts?: boolean } = {}) {
+    this.takesNewPorts = takesNewPorts;
     this.file = join(directoriesUpwards(startDirectory).find(isProject) ?? startDirectory, ".kvorum", "address.json");
     this.#saved = readAddress(this.file);
     this.accessToken = this.#saved?.accessToken ?? randomBytes(ACCESS_TOKEN_BYTES).toString("base64url");
   }
 
-  /** The gRPC ports, then the HTTP ports. No other cluster takes them until this object is disposed of. */
-  claimPorts(counts: { readonly grpc: number; readonly http: number }, host: string): Promise<readonly number[]> {
+  /**
+   * The gRPC ports, then the HTTP ports. No other cluster takes them until this object is disposed of.
+   * @throws KvorumError port_busy — a saved one is in use
+   */
+  async claimPorts(counts: { readonly grpc: number; readonly http: number }, host: string): Promise<readonly number[]> {
+    // An earlier attempt of this start still has its claim.
+    this.#claims.abort();
+    this.#claims = new AbortController();
+    const { signal } = this.#claims;
+    const saved = this.#saved;
     const preferred = [
-      ...extend(this.#saved?.grpcPorts ?? [SAMPLE_GRPC_PORT], counts.grpc, SAMPLE_GRPC_PORT),
-      ...extend(this.#saved?.httpPorts ?? [SAMPLE_HTTP_PORT], counts.http, SAMPLE_HTTP_PORT),
+      ...extend(saved?.grpcPorts ?? [SAMPLE_GRPC_PORT], counts.grpc, SAMPLE_GRPC_PORT),
+      ...extend(saved?.httpPorts ?? [SAMPLE_HTTP_PORT], counts.http, SAMPLE_HTTP_PORT),
     ];
     // The second choice is the same at every start too.
     const secondChoice = createHash("sha256").update(this.file).digest().readUInt32BE();
     let draws = 0;
     const drawBlock = (blocks: number): number => (draws++ === 0 ? secondChoice % blocks : randomInt(blocks));
-    return claimPorts(preferred, host, { drawBlock, signal: this.#claims.signal });
+    if (this.takesNewPorts) {
+      return await findFreePorts(
+        preferred.map(() => 0),
+        host,
+        undefined,
+        signal,
+      );
+    }
+    if (saved === null) {
+      return await claimPorts(preferred, host, { drawBlock, signal });
+    }
+    // The claim comes first, since probing the ports of a cluster that is starting could make its start fail.
+    await claimSavedBlock(preferred[0] ?? 0, host, signal);
+    const ports = await findFreePorts(preferred, host, drawBlock, signal);
+    requireSavedPorts([...saved.grpcPorts.slice(0, counts.grpc), ...saved.httpPorts.slice(0, counts.http)], ports);
+    return ports;
   }
 
-  /** Saves the address of a project's first cluster, and the further ports of a larger one. */
+  /** Saves the address of a project's first cluster, its new ports, or the further ports of a larger one. */
   async save(record: ClusterRecord): Promise<void> {
     // Read again, since another cluster of this project may have started meanwhile.
-    const saved = readAddress(this.file) ?? { accessToken: this.accessToken, grpcPorts: [], httpPorts: [] };
+    const current = readAddress(this.file);
+    const { accessToken } = current ?? this;
+    const kept = current === null || this.takesNewPorts ? { grpcPorts: [], httpPorts: [] } : current;
     const grpcPorts = record.datacenters.map(({ grpcPort }) => grpcPort);
     const httpPorts = [...Object.values(record.regionPorts), ...record.datacenters.map(({ httpPort }) => httpPort)];
-    if (record.accessToken === saved.accessToken && (saved.grpcPorts[0] ?? grpcPorts[0]) === grpcPorts[0]) {
+    if (record.accessToken === accessToken && (kept.grpcPorts[0] ?? grpcPorts[0]) === grpcPorts[0]) {
       await excludeFromGit(dirname(this.file));
       await writeJsonAtomic(this.file, {
-        accessToken: saved.accessToken,
-        grpcPorts: [...saved.grpcPorts, ...grpcPorts.slice(saved.grpcPorts.length)],
-        httpPorts: [...saved.httpPorts, ...httpPorts.slice(saved.httpPorts.length)],
+        accessToken,
+        grpcPorts: [...kept.grpcPorts, ...grpcPorts.slice(kept.grpcPorts.length)],
+        httpPorts: [...kept.httpPorts, ...httpPorts.slice(kept.httpPorts.length)],
       });
     }
-  }
-
-  /** The first gRPC port of the project's earlier clusters. */
-  get usualPort(): number | undefined {
-    return this.#saved?.grpcPorts[0];
   }
 
   [Symbol.dispose](): void {
