@@ -1,5 +1,5 @@
 // @kvorum/testcontainers: one datacenter in a container.
-import { KvorumContainer } from "@kvorum/testcontainers";
+import { KvorumContainer, kvorumImage } from "@kvorum/testcontainers";
 import { expect, test } from "vitest";
 import { runProcess } from "../../support/run-process.ts";
 
@@ -19,8 +19,7 @@ test("container: its ports are published on loopback only", async () => {
 });
 
 test("image: a datacenter without TLS and a root token does not start unless the user allows it", async () => {
-  const image = process.env.KVORUM_IMAGE ?? "kvorum:dev";
-  const { exitCode, stdout, stderr } = await runProcess(["docker", "run", "--rm", "--network=none", image]);
+  const { exitCode, stdout, stderr } = await runProcess(["docker", "run", "--rm", "--network=none", kvorumImage()]);
   expect([exitCode, stdout + stderr]).toEqual([2, expect.stringContaining("set KVORUM_UNPROTECTED=")]);
 });
 
