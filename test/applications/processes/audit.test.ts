@@ -183,3 +183,12 @@ test("audit: a new audit starts empty, and a stopped one counts no more reads", 
   expect(report.groups).toMatchObject([{ keyPrefix: '["a"]', source: "sdk", callSite: "", reads: 1, stale: 0 }]);
   expect((await workplace.run("audit", "report")).stdout).toContain("has been stopped: later reads are not included");
 });
+
+test("audit: start and stop exit with 1 if a datacenter does not answer", async () => {
+  const { datacenter = "" } = cluster.datacenters.find(({ region }) => region === "north") ?? {};
+  await workplace.json("fault", "kill", datacenter);
+  for (const action of ["start", "stop"]) {
+    const stdout = expect.stringContaining(`${datacenter} does not answer`);
+    expect(await workplace.run("audit", action)).toMatchObject({ exitCode: 1, stdout });
+  }
+});

@@ -120,6 +120,17 @@ test("export --resume: an export truncated mid-line resumes to the same file", a
   expect(read("cut.ndjson")).toBe(whole);
 });
 
+test.for([
+  [[], 0],
+  [["--count", "2"], 1],
+] as const)("watch %j: after Ctrl-C at its first result, it exits with %i", async ([flags, exitCode]) => {
+  const child = workplace.start("watch", '["unchanged"]', ...flags);
+  const ended = once(child, "close");
+  await once(child.stdout ?? process.stdin, "data");
+  child.kill("SIGINT");
+  expect(await ended).toEqual([exitCode, null]);
+});
+
 test("export: Ctrl-C ends it after a whole line, without the last one", async () => {
   const child = workplace.start("export", "--prefix", '["many"]');
   let text = "";

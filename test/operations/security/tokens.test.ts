@@ -203,3 +203,12 @@ test("tokens: a node that missed a revocation does not get the token's write pas
     .poll(write, { timeout: 30_000 })
     .toMatchObject({ details: expect.stringContaining("the token stale was revoked") });
 });
+
+test("tokens: revoke exits with 1 if a datacenter may still accept the token", async () => {
+  await addToken("missed");
+  await cluster.stopNode("frankfurt");
+  expect(await cluster.workplace.run("token", "revoke", "missed", "--cluster", "ours.json")).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining("frankfurt may accept it"),
+  });
+});
