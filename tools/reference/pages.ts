@@ -96,7 +96,7 @@ function errorsPage(): string {
       ["Code", "Meaning"],
       [
         ["0", "Success."],
-        ["1", "A check or expectation failed, or the command was interrupted before it finished."],
+        ["1", "A check or expectation failed, or the command did only a part of what was asked, as after Ctrl-C."],
         ["2", "Invalid usage, configuration or credentials."],
         ["3", "The cluster or a resource is unavailable."],
         ["4", "Internal or disk error."],
