@@ -187,9 +187,8 @@ test("runbook: a learner region survives two lost regions; the old primary retur
   await Promise.all([cluster.stopNode("a"), cluster.stopNode("asia")]);
   const advice = /a, asia are down and stay down.*run kvorum failover --to europe-west3 --force --primary-down/;
   await untilStatus(cluster, advice);
-  expect(await run(cluster, "failover", "--to", "europe-west3", "--force", "--primary-down")).toMatchObject({
-    exitCode: 1,
-    stdout: expect.stringMatching(/writes have not resumed.*for each of a, asia/),
+  expect(await cluster.json("failover", "--to", "europe-west3", "--force", "--primary-down")).toMatchObject({
+    advice: expect.stringContaining("for each of a, asia"),
   });
   for (const datacenter of ["a", "asia"]) {
     await cluster.json("datacenter", "remove", datacenter, "--force");

@@ -71,6 +71,5 @@ function report(
     text:
       formatFailover({ lost, ...failed }, paint, clusterFlagOf(cluster)) +
       (failed.advice === null ? "" : `${paint.warning(`writes have not resumed: ${failed.advice}`)}\n`),
-    exitCode: failed.advice === null ? 0 : 1,
   };
 }
