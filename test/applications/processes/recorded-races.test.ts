@@ -192,6 +192,39 @@ test("recorded races: a search that checked nothing writes no baseline", async (
   expect(existsSync(join(project.directory, "b.json"))).toBe(false);
 });
 
+test("recorded races: an incomplete search fails, unless a baseline lists what it leaves out", async () => {
+  const port = await listen(createServer((socket) => socket.end().resume()));
+  const project = createProject(
+    application(`{
+      hit: async () => void (await kv.atomic().sum(["hits"], 1n).commit()),
+      invite: () => text(connect(${port}, "127.0.0.1")).then(() => count("invitations")),
+    }`),
+  );
+  await record(project, ["--", ...COMMANDS.deno], { hit: {}, invite: {} });
+  expect(await search(project)).toMatchObject({ exitCode: 1, ok: false, findings: [], pairs: 1 });
+  expect(await search(project, "--baseline", "b.json", "--update-baseline")).toMatchObject({ exitCode: 0 });
+  expect(await search(project, "--baseline", "b.json")).toMatchObject({ exitCode: 0, ok: true });
+});
+
+test("recorded races: a gate without races that checked nothing fails, and writes no baseline", async () => {
+  const project = createProject("");
+  const gate = ["--baseline", "b.json", "--no-races", "--update-baseline"];
+  expect(await project.run(...DEV, ...gate, "--", ...COMMANDS.node)).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining("Nothing was checked"),
+  });
+  expect(existsSync(join(project.directory, "b.json"))).toBe(false);
+});
+
+test("recorded races: dev fails if it cannot save the recording", async () => {
+  const project = createProject("");
+  mkdirSync(join(project.directory, ".kvorum", "recording", "requests.json"), { recursive: true });
+  expect(await project.run(...DEV, "--", ...COMMANDS.node)).toMatchObject({
+    exitCode: 1,
+    stderr: expect.stringContaining("the recording was not saved"),
+  });
+});
+
 test("recorded races: --no-record writes no recording", async () => {
   const project = createProject(application('{ hit: () => count("hits") }'));
   await record(project, ["--no-record", "--", ...COMMANDS.deno], { hit: {} });

@@ -34,9 +34,8 @@ async function sequentially<T>(ids: readonly number[], call: (id: number) => Pro
   return results;
 }
 
-async function profile(handler: Handler) {
+async function profile(handler: Handler, topology = topologyFrom("deploy")) {
   const region = "asia-southeast1";
-  const topology = topologyFrom("deploy");
   const cluster = await createSimCluster({ topology, seed: 1 });
   const nowMs = () => cluster.time.clock.now();
   const spies = [
@@ -185,6 +184,29 @@ test("advice: a read whose key is computed from an earlier result gets none", as
     return await kv.get(["row", [...String(value)].reverse().join("")]);
   });
   expect(findings).toEqual([]);
+});
+
+test("profile: a session read counts as a round trip only if the primary region answered it", async () => {
+  const topology = topologyFrom({
+    name: "late",
+    primaryRegion: "us-east4",
+    regions: [
+      { region: "us-east4", datacenters: ["virginia"] },
+      { region: "asia-southeast1", datacenters: ["singapore"], replicationDelayMs: 30_000 },
+    ],
+  });
+  const read = async (isAfterWrite: boolean) => {
+    const { calls } = await profile(async (kv) => {
+      const session = kv.session();
+      if (isAfterWrite) {
+        await session.set(["a"], "new");
+      }
+      return (await session.get(["a"], { consistency: "session" })).value;
+    }, topology);
+    return calls.at(-1);
+  };
+  expect(await read(true)).toMatchObject({ toPrimary: true, servedBy: "virginia" });
+  expect(await read(false)).toMatchObject({ toPrimary: false, servedBy: "singapore" });
 });
 
 async function limit(kv: Kv, handle: () => Promise<unknown>): Promise<unknown> {
