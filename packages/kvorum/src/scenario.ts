@@ -11,6 +11,7 @@ export {
   type ScenarioClock,
   type ScenarioInput,
   type ScenarioKv,
+  type ScriptApps,
   type ScriptHook,
   type Stage,
   type StageCheck,

@@ -129,3 +129,42 @@ test("a message that a forced failover lost is not waiting", async () => {
   expect(lost).toBeGreaterThan(0);
   expect(rowsOf(report)).toEqual([`app.ts:5 not_due ${acknowledged - lost}`]);
 });
+
+const SILENT_APP = "await Deno.openKv();";
+const LISTENING_APP = "(await Deno.openKv()).listenQueue(() => {});";
+/** Its teardown listens until it has got `count` messages. */
+const draining = (count: number, enqueue: string, handle = ""): string => `teardown: async (kv) => {
+  ${enqueue};
+  const stop = new AbortController();
+  let left = ${count};
+  await kv.listenQueue(() => { ${handle}; if (--left === 0) stop.abort(); }, { signal: stop.signal });
+}`;
+const READING = 'workloads: [work("read", (kv) => kv.get(["a"]))]';
+
+test.for([
+  ["its own", SILENT_APP, `${READING}, ${draining(1, 'await kv.enqueue("ship")')}`],
+  [
+    "its own, beside the application's listener",
+    LISTENING_APP,
+    `${READING}, ${draining(1, 'await kv.enqueue("ship")')}`,
+  ],
+  ["those of the load", SILENT_APP, `workloads: [work("order", (kv) => kv.enqueue("ship"))], ${draining(4, "")}`],
+] as const)(
+  "a listener in the teardown gets its messages, which are not called waiting: %s",
+  async ([, app, settings]) => {
+    const { report, problems, exitCode, stderr } = await run({ "app.ts": app, "load.ts": script(settings) });
+    expect([exitCode, rowsOf(report), report.warnings], problems.join() + stderr).toEqual([0, [], undefined]);
+  },
+);
+
+test("a message of the teardown that no listener gets is waiting", async () => {
+  const load = script(`${READING}, teardown: (kv) => kv.enqueue("ship")`);
+  const { report, exitCode } = await run({ "app.ts": LISTENING_APP, "load.ts": load });
+  expect([exitCode, report.waitingMessages]).toMatchObject([0, [{ reason: "enqueued_late", count: 1 }]]);
+});
+
+test("a handler that throws in the teardown fails it", async () => {
+  const load = script(`${READING}, ${draining(1, 'await kv.enqueue("ship")', 'assert.fail("wrong address")')}`);
+  const { problems, exitCode } = await run({ "app.ts": SILENT_APP, "load.ts": load });
+  expect([exitCode, problems.join()]).toEqual([1, expect.stringMatching(/script: teardown: .*wrong address/)]);
+});

@@ -46,6 +46,7 @@ export { findRegionProblems, withClientsOf } from "./schema/scenario-regions.ts"
 export { type Scenario, scenarioJsonSchema } from "./schema/scenario-schema.ts";
 export type { ScriptHook } from "./schema/script-hook.ts";
 export { requireStartDate } from "./schema/start-date.ts";
+export type { ScriptApps } from "./script/script-apps.ts";
 export type { Stage, StageCheck } from "./script/stage.ts";
 export type { StageProbe } from "./script/stage-probe.ts";
 export {

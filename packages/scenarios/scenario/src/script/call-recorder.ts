@@ -11,7 +11,7 @@ import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import { INVALID_CALL } from "../recording/function-record.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import { QUEUE_HANDLER } from "../schema/job-names.ts";
-import type { JobRunner } from "./job-runner.ts";
+import type { AttemptResult, JobRunner } from "./job-runner.ts";
 import type { MessageLedger } from "./waiting-messages.ts";
 
 export interface CallRecorderOptions {
@@ -21,6 +21,8 @@ export interface CallRecorderOptions {
   readonly host: ScriptHost;
   readonly jobs: JobRunner;
   readonly messages: MessageLedger;
+  /** Whether the calling code is the teardown's. */
+  readonly isInTeardown: () => boolean;
 }
 
 export interface ScriptClient {
@@ -64,7 +66,7 @@ export class CallRecorder implements CallSink {
 
   /** Wraps the observer of a client. The long polls of watches and queue listeners are not recorded as calls. */
   recording(client: ScriptClient, observer: KvObserver): KvObserver {
-    const { host, jobs, messages } = this.#options;
+    const { host, jobs, messages, isInTeardown } = this.#options;
     // A listener starts its handlers in the order of the deliveries that it took, which tells a retry from a new message.
     const taken = new WeakMap<KvCall, DeliveryId[]>();
     return {
@@ -97,10 +99,13 @@ export class CallRecorder implements CallSink {
           return outcome;
         });
       },
-      // A handler does not work for the task that started its listener.
       message: (call, handle) => {
         const { versionstamp, position } = mustExist(taken.get(call)?.shift(), "the delivery of a message");
         const id = messageIdOf(client, versionstampToHex(versionstamp), position);
+        if (isInTeardown()) {
+          return handleInTeardown(handle, messages.started(id));
+        }
+        // A handler does not work for the task that started its listener.
         const backoffMs = (): readonly number[] => this.#backoffs.get(id) ?? QUEUE_BACKOFF_MS_DEFAULT;
         const { region, owner } = client;
         return jobs.run({ name: QUEUE_HANDLER, region, id, backoffMs, owner, onResult: messages.started(id) }, () => {
@@ -192,6 +197,18 @@ export class CallRecorder implements CallSink {
       });
     }
     return outcome;
+  }
+}
+
+/** The jobs have ended with the load, so this handler is a part of the teardown, and its exception fails that. */
+async function handleInTeardown(handle: () => unknown, onResult: (result: AttemptResult) => void): Promise<void> {
+  try {
+    await handle();
+    onResult("succeeded");
+  } catch (thrown) {
+    onResult("failed");
+    scriptContext.getStore()?.task.fail(thrown);
+    throw thrown;
   }
 }
 

@@ -16,6 +16,7 @@ import { IN_FLIGHT_MAX } from "../limits.ts";
 import { type FunctionOperation, FunctionRecord } from "../recording/function-record.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { ClientRequest, FunctionClient, FunctionPort } from "../workload/workload-driver.ts";
+import { type ScriptApps, scriptAppsOf } from "./script-apps.ts";
 
 export interface FunctionRunnerOptions {
   readonly clock: ClusterClock;
@@ -61,7 +62,7 @@ export class FunctionRunner implements FunctionPort {
     const { kv, route } = await this.#options.open(request);
     return {
       run: (intendedAtMs, work) =>
-        HANDLE_ROUTER.run(route, () => this.#run(record, intendedAtMs, (app) => work(kv(), app))),
+        HANDLE_ROUTER.run(route, () => this.#run(record, intendedAtMs, (apps) => work(kv(), apps))),
       refuse: (intendedAtMs) => {
         const operation = record.begin(intendedAtMs);
         operation.errorCode = "resource_exhausted";
@@ -105,7 +106,7 @@ export class FunctionRunner implements FunctionPort {
     }
   }
 
-  async #run(record: FunctionRecord, intendedAtMs: number, work: (app: unknown) => unknown): Promise<void> {
+  async #run(record: FunctionRecord, intendedAtMs: number, work: (apps: ScriptApps) => unknown): Promise<void> {
     const { clock, host, ended, copies, recorder, primaryRegion, onUncaught } = this.#options;
     const copy = copies.get(record.region);
     const operation = record.begin(intendedAtMs);
@@ -184,7 +185,11 @@ export class FunctionRunner implements FunctionPort {
     this.#running.add(end);
     await host.waits?.resume(task);
     host
-      .run(task, async () => await requests.finish(await requirePromise(work(copy?.exports))), copy)
+      .run(
+        task,
+        async () => await requests.finish(await requirePromise(work(scriptAppsOf(copies, record.region)))),
+        copy,
+      )
       .finally(() => host.waits?.check(task, () => `the end of ${record.name}`))
       .then(onReturn, onThrow);
     await promise;

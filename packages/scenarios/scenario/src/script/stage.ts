@@ -26,12 +26,11 @@ import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { FaultInput } from "../schema/timeline-schema.ts";
 import type { Timeline } from "../timeline/timeline.ts";
 import { Measurement } from "./measurement.ts";
+import type { ScriptApps } from "./script-apps.ts";
 import { createStageProbe, type StageProbe } from "./stage-probe.ts";
 
 /** Passed to a scenario's `play` function. Times are ms since the start of the load. */
-export interface Stage<App = unknown> {
-  /** The copy of the scenario's `application` in the topology's primary region. */
-  readonly app: App;
+export interface Stage<App = unknown> extends ScriptApps<App> {
   readonly topology: Topology;
   /** A random stream that the seed decides, also on a real cluster. */
   readonly random: Prng;
@@ -83,7 +82,7 @@ export interface StageNotes {
 }
 
 export interface StageParts {
-  readonly app: unknown;
+  readonly apps: ScriptApps;
   readonly cluster: Cluster;
   readonly seed: number;
   readonly signal: AbortSignal;
@@ -112,7 +111,7 @@ export function createStage(parts: StageParts): Stage {
     return host.serve(work);
   };
   return {
-    app: parts.app,
+    ...parts.apps,
     topology: cluster.topology,
     random: createPrng(parts.seed, "play"),
     signal,

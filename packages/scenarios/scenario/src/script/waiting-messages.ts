@@ -67,7 +67,7 @@ export class MessageLedger {
     this.#hasLoadEnded = true;
   }
 
-  /** Call it when no further handler has a result. */
+  /** Call it when no further handler has a result, except the teardown's. */
   finish(nowMs: number): void {
     this.#endAtMs = nowMs;
   }

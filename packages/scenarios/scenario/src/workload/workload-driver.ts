@@ -12,6 +12,7 @@ import type { Check } from "@kvorum/report";
 import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import type { RecordedClient } from "../recording/client-history.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
+import type { ScriptApps } from "../script/script-apps.ts";
 import type { LoadPhase } from "./arrivals.ts";
 
 /** An operation with a due time. Drivers add their own fields. */
@@ -49,7 +50,7 @@ export interface FunctionPort {
 
 export interface FunctionClient {
   /** Never rejects: a failure is recorded. */
-  run(intendedAtMs: number, work: (kv: ClusterKv, app: unknown) => unknown): Promise<void>;
+  run(intendedAtMs: number, work: (kv: ClusterKv, apps: ScriptApps) => unknown): Promise<void>;
   /** Records an operation that was not started. */
   refuse(intendedAtMs: number): void;
 }

@@ -4,6 +4,7 @@ import type { ClusterKv } from "@kvorum/cluster";
 import type { Check } from "@kvorum/report";
 import { z } from "zod";
 import { functionNameText } from "../../common-schema.ts";
+import type { ScriptApps } from "../../script/script-apps.ts";
 import type { LoadPhase } from "../arrivals.ts";
 import { loadFields, ONE_RATE } from "../load-schema.ts";
 import { type ClientOperation, planOperations } from "../plan-operations.ts";
@@ -14,9 +15,7 @@ import type { WorkloadKind } from "../workload-kind.ts";
 export type WorkloadFunction<App = unknown> = (kv: ClusterKv, operation: WorkloadOperation<App>) => Promise<unknown>;
 
 /** The context of one run of a workload's function. */
-export interface WorkloadOperation<App = unknown> {
-  /** The region's copy of the scenario's `application`. */
-  readonly app: App;
+export interface WorkloadOperation<App = unknown> extends ScriptApps<App> {
   /** The workload's `clientRegion`. */
   readonly region: string;
   /** Counts the operations of this workload from 0, including those of the warm-up. */
@@ -76,7 +75,7 @@ class FunctionDriver extends WorkloadDriver<FunctionOperation, FunctionWorkload>
   async execute({ clientNumber, number }: FunctionOperation, intendedAtMs: number): Promise<void> {
     const { run } = this.workload;
     const operation = { region: this.region, number, random: this.#random };
-    await this.#clientAt(clientNumber).run(intendedAtMs, (kv, app) => run(kv, { ...operation, app }));
+    await this.#clientAt(clientNumber).run(intendedAtMs, (kv, apps) => run(kv, { ...operation, ...apps }));
   }
 
   override refuse({ clientNumber }: FunctionOperation, intendedAtMs: number): void {
