@@ -65,7 +65,7 @@ function isShownAs(
 
 /** The values at the result's name in the report's rows; undefined for a result that combines several rows. */
 function rowValuesOf(report: Report, { name, region, phase }: Cited): readonly unknown[] | undefined {
-  const { backlogs, recoveries, outages, phases } = report;
+  const { backlogs, recoveries, outages, otherOutages, phases } = report;
   const own = <Row extends { readonly region: string }>(rows: readonly Row[] = []): readonly Row[] =>
     rows.filter((row) => region === undefined || row.region === region);
   const sources: readonly unknown[] = [
@@ -74,6 +74,7 @@ function rowValuesOf(report: Report, { name, region, phase }: Cited): readonly u
     ...own(backlogs).map((backlog) => ({ backlog })),
     ...own(recoveries).flatMap((recovery) => [recovery, { recovery }]),
     ...outages.map((outage) => ({ outages: outage })),
+    ...own(otherOutages).map((outage) => ({ otherOutages: outage })),
     ...own(report.series.exposure).flatMap(({ points }) => points.map((it) => ({ rpoExposure: it, atRisk: it }))),
   ];
   const values = sources

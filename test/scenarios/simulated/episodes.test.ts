@@ -11,6 +11,7 @@ import { compareEpisodes } from "../../../packages/scenarios/scenario/src/testin
 import { runText } from "../../../packages/scenarios/scenario/src/testing/run-text.ts";
 import { findingsOf } from "../../../packages/scenarios/sweep/src/sweep.ts";
 import { summarizePoint } from "../../../packages/scenarios/sweep/src/sweep-point.ts";
+import { findUnexplainedNumbers } from "../../support/answer-numbers.ts";
 
 const TOPOLOGY = {
   name: "pair",
@@ -200,15 +201,41 @@ test("episodes: after a forced failover, each region has its own times, and the 
     ],
   });
   const text = answerText(report).join(" ");
-  expect(text).toMatch(/Writes from west were unavailable from 3\.\d\d s until the end/);
-  expect(text).toMatch(/operations in west failed [^;]*until the end/);
-  expect(text).toMatch(/operations in east failed [^;]*from 1\.\d\d s to /);
-  expect(text).toContain("writes from east succeeded, but west had not recovered");
-  expect(text).toMatch(/west rejoined and quarantined the old branch/i);
+  expect(text).toMatch(
+    /^\d+ acknowledged writes were lost, [^.]*\. Writes from east were unavailable for \d+ ms, from 1\./,
+  );
+  expect(text).toMatch(/; writes from west were unavailable from 3\.\d\d s until the end/);
+  expect(text).not.toContain("had not recovered");
+  expect(text).toContain("After the load, with the faults healed, west had rejoined and quarantined the old branch");
   const { stale, reads } = report.regions.find(({ region }) => region === "east")?.staleReads ?? {};
   expect(formatReportTable(report, { color: false, width: 200, details: true })).toContain(
     `all keys read from east: ${stale} of ${reads} reads stale`,
   );
+});
+
+test.for([
+  ["without a probe", {}],
+  ["with a probe", { probes: { availability: { clientRegion: "east" } } }],
+] as const)("episodes: %s, the loss of a region opens with its cost, even if no write is lost", async ([, fields]) => {
+  const report = await run({
+    ...fields,
+    duration: "12s",
+    regionLease: "2s",
+    workloads: ["west", "east"].map((clientRegion) => ({ ...WRITES, clientRegion, ratePerSecond: 2 })),
+    timeline: [
+      { at: "1.3s", for: "7s", fault: { kind: "kill", target: "west" } },
+      { at: "4s", fault: { kind: "failover", to: "east", force: true } },
+    ],
+  });
+  const [first, ...others] = answerText(report);
+  expect(first).toMatch(/^No acknowledged write was lost during the crash of west and the failover to east\. /);
+  expect(first?.match(/(?<=rites from )\w+(?= were unavailable for)/g)?.sort()).toEqual(["east", "west"]);
+  expect(others.join()).not.toMatch(/write was lost|After the load/);
+  expect(findUnexplainedNumbers(report)).toEqual([]);
+  // No region can write from the crash to the failover.
+  expect(report.outages).toMatchObject([{ region: "east", rtoMs: expect.toSatisfy((ms) => ms > 2_200 && ms < 5_000) }]);
+  expect(report.otherOutages).toMatchObject([{ region: "west", rtoMs: expect.toSatisfy((ms) => ms > 2_200) }]);
+  expect(renderReportPage(report)).toContain("seen from west");
 });
 
 test("episodes: what lasts until the end has not recovered", async () => {

@@ -36,12 +36,18 @@ test("answerOf: a steady run leads with the reads of the farthest region, and wi
 
 test("answerOf: lost writes come first, then other episodes, then what a failover changed", () => {
   expect(textOf(SAMPLE_REPORT)).toEqual([
-    "3 acknowledged writes were lost, all listed in the failover's certificate. Writes from Los Angeles were unavailable from 16.02 s until the end; when the load ended, writes from Virginia and Singapore succeeded, but Los Angeles had not recovered.",
+    "3 acknowledged writes were lost, all listed in the failover's certificate. Writes from Los Angeles were unavailable from 16.02 s until the end.",
     expect.stringMatching(
       /^Writes from Los Angeles were unavailable for 4170 ms, from 9.13 s to 13.30 s, during the crash of us-east4-a\./,
     ),
     "Singapore is now the primary region.",
   ]);
+});
+
+test("answerOf: without a failover, a region that cannot write is told from those that can", () => {
+  expect(textOf({ ...SAMPLE_REPORT, failovers: [] }).join(" ")).toContain(
+    "When the load ended, writes from Virginia and Singapore succeeded, but Los Angeles had not recovered.",
+  );
 });
 
 test("answerOf: a loss that no failover explains comes first", () => {

@@ -1,4 +1,4 @@
-// What every format says first: lost writes, failed functions, the times above a threshold that the scenario asks for, and a run's other
+// What every format says first: what the loss of a region cost, failed functions, the times above a threshold that the scenario asks for, and a run's other
 // episodes, or else what its clients typically saw.
 
 import { formatCount, formatExactMs, formatList, formatNumber } from "@kvorum/base";
@@ -71,11 +71,10 @@ function paragraphsOf(report: Report, isComplete: boolean): readonly Paragraph[]
   const shown = isComplete ? episodes : episodes.slice(0, EPISODES_SHOWN_MAX);
   const omitted = episodes.length - shown.length;
   const described = shown.map((episode) => ({ ...episodeText(episode, report), episode }));
-  const hasLoss = ({ losses }: Episode): boolean =>
-    losses.length > 0 && findResult(report, "durability.lost")?.high !== 0;
+  const losesRegion = ({ forcedFailovers }: Episode): boolean => forcedFailovers.length > 0;
   const leading = [
     ...unexplainedLoss(report, episodes),
-    ...described.filter(({ episode }) => hasLoss(episode)),
+    ...described.filter(({ episode }) => losesRegion(episode)),
     ...failedHookParagraphs(report),
     ...failedFunctionsParagraphs(report),
     // Expectations that differ only in their bound have the same result.
@@ -83,7 +82,7 @@ function paragraphsOf(report: Report, isComplete: boolean): readonly Paragraph[]
       .toSorted((a, b) => b.timeMs - a.timeMs)
       .slice(0, isComplete ? undefined : EPISODES_SHOWN_MAX)
       .map((row) => timeAboveParagraph(row, report)),
-    ...described.filter(({ episode }) => !hasLoss(episode)),
+    ...described.filter(({ episode }) => !losesRegion(episode)),
   ];
   const cite = new Citations();
   const sentences = [
@@ -104,7 +103,7 @@ function paragraphsOf(report: Report, isComplete: boolean): readonly Paragraph[]
 /** Typical latencies would misrepresent a run in which an episode has affected clients. */
 function latencySentences(report: Report, episodes: readonly Episode[], cite: Citations): readonly string[] {
   if (report.failovers.length > 0) {
-    return failoverSentences(report, cite);
+    return [failoverSentence(report, cite), ...branchSentences(report, episodes)];
   }
   if (!episodes.some(affectsClients)) {
     return typicalSentences(report, cite);
@@ -205,7 +204,7 @@ function sessionSentences({ workloads }: Report, cite: Citations): readonly stri
 }
 
 /** Compares the last phase before the first failover with the last one after all of them, so that no median pools both sides. */
-function failoverSentences(report: Report, cite: Citations): readonly string[] {
+function failoverSentence(report: Report, cite: Citations): string {
   const { failovers, faults } = report;
   const phases = report.phases.filter(({ recorded }) => recorded);
   const failoverFaults = faults.filter(({ kind }) => kind === "failover");
@@ -215,18 +214,18 @@ function failoverSentences(report: Report, cite: Citations): readonly string[] {
   const changes =
     before && after ? changesBetween(report, before, after).filter(({ to }) => to.name === "writeMs.p50") : [];
   const primary = `${placeOf(failovers.at(-1)?.toRegion ?? "")} is now the primary region`;
-  return [
-    changes.length === 0 ? `${primary}.` : `${primary}: ${changesText(changes, cite)}.`,
-    ...branchSentences(report),
-  ];
+  return changes.length === 0 ? `${primary}.` : `${primary}: ${changesText(changes, cite)}.`;
 }
 
-/** What became of the entries that a forced failover abandoned. */
-function branchSentences({ quarantinedIn = [], topology }: Report): readonly string[] {
+/** What became of the entries that a forced failover abandoned. The run looks at its end, when it has healed every fault. */
+function branchSentences({ quarantinedIn = [], topology }: Report, episodes: readonly Episode[]): readonly string[] {
   const places = [...new Set(quarantinedIn.map((datacenter) => placeOf(regionOf(topology, datacenter) ?? datacenter)))];
+  const subject = episodes.some(({ toMs }) => toMs === Infinity)
+    ? `After the load, with the faults healed, ${formatList(places)} had`
+    : formatList(places);
   return places.length === 0
     ? []
-    : [`${formatList(places)} rejoined and quarantined the old branch, whose writes an operator can reapply.`];
+    : [`${subject} rejoined and quarantined the old branch, whose writes an operator can reapply.`];
 }
 
 /** What changed from the first phase to later ones, or else the reads and lag of the farthest region. */
@@ -360,11 +359,14 @@ function unaffectedSentence(report: Report, episodes: readonly Episode[], cite: 
   const faults = report.faults.filter(({ failure }) => failure === null);
   const injected = faults.length;
   const isZero = (name: string): boolean => findResult(report, name)?.high === 0;
+  const opensWithLoss = episodes.some(({ forcedFailovers }) => forcedFailovers.length > 0);
   const clauses = [
     ...(isZero("operations.failedPercent") && report.regions.some((it) => it.operations.succeeded > 0)
       ? ["no operation failed"]
       : []),
-    ...(isZero("durability.lost") && report.durability.acknowledged > 0 ? ["no acknowledged write was lost"] : []),
+    ...(isZero("durability.lost") && report.durability.acknowledged > 0 && !opensWithLoss
+      ? ["no acknowledged write was lost"]
+      : []),
   ];
   if (clauses.length === 0 || injected + episodes.length === 0) {
     return "";

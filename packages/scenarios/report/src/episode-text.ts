@@ -39,6 +39,7 @@ type CitedEpisode = Episode & { readonly cite: Citations };
 const CLOCK_FROM_MS = 600_000;
 /** A bucket this long, in ms, can be much longer than the failures in it. */
 const COARSE_BUCKET_MS = 30_000;
+const NO_LOSS = "no acknowledged write was lost";
 
 /** One kind of effect in words, with the periods that the words are about. */
 interface Effect {
@@ -62,13 +63,16 @@ export function episodeText(parts: Episode, report: Report): EpisodeText {
     ...(coinciding.length === 0 ? [] : [`during ${faultsText(coinciding, cite)}`]),
   ];
   return {
-    headline: sentence([[effect, ...causes].join(", ")]),
+    headline: sentence([[effect, ...causes].join(effect === NO_LOSS ? " " : ", ")]),
     detail: sentence([
       ...others,
       ...readClauses(episode, report),
       ...riskClauses(episode, report),
       ...(otherFaults.length === 0 ? [] : [`the episode also had ${faultsText(otherFaults, cite)}`]),
-      recoveryClause(episode, report),
+      // After the loss of a region, part of the cluster recovers and part does not, and each effect has said which.
+      ...(episode.forcedFailovers.length > 0 && episode.toMs === Infinity && others.length > 0
+        ? []
+        : [recoveryClause(episode, report)]),
     ]),
     results: cite.results,
   };
@@ -76,7 +80,7 @@ export function episodeText(parts: Episode, report: Report): EpisodeText {
 
 /** The worst first: lost writes, outages, and then the others by their duration. */
 function effectsOf(episode: CitedEpisode, report: Report): readonly Effect[] {
-  const { losses, outages, failures, backlogs, slowdowns } = episode;
+  const { forcedFailovers, outages, failures, backlogs, slowdowns } = episode;
   const byHarm = [
     { clauses: failureClauses(episode, report), periods: failures, harmMs: failedMsOf(episode, report) },
     {
@@ -92,7 +96,7 @@ function effectsOf(episode: CitedEpisode, report: Report): readonly Effect[] {
   ].sort((a, b) => b.harmMs - a.harmMs);
   return [
     // Any earlier fault may have kept the lost writes from being replicated.
-    { clauses: lossClauses(episode, report), periods: losses.map(({ atMs }) => ({ fromMs: 0, toMs: atMs })) },
+    { clauses: lossClauses(episode, report), periods: forcedFailovers.map(({ atMs }) => ({ fromMs: 0, toMs: atMs })) },
     { clauses: outageClauses(episode, report), periods: outages.map(periodOfOutage) },
     ...byHarm,
   ].filter(({ clauses }) => clauses.length > 0);
@@ -128,14 +132,14 @@ function formatEnds({ fromMs, toMs }: Period, report: Report): { from: string; t
   return { from: report.scale === undefined ? from : `about ${from}`, to };
 }
 
-function lossClauses({ losses, cite }: CitedEpisode, report: Report): readonly string[] {
+function lossClauses({ forcedFailovers, losses, cite }: CitedEpisode, report: Report): readonly string[] {
+  const lost = findResult(report, "durability.lost");
   if (losses.length === 0) {
-    return [];
+    return forcedFailovers.length > 0 && lost?.high === 0 ? [NO_LOSS] : [];
   }
   // The run counts its lost acknowledged writes once, at the end. If several episodes lost writes, each can report only the commits of
   // its certificates.
   const isOnly = report.failovers.filter(({ certificate }) => certificate?.entries).length === losses.length;
-  const lost = findResult(report, "durability.lost");
   if (isOnly && lost !== undefined && lost.high > 0) {
     const { lostUncertified } = report.durability;
     const listed =
@@ -160,29 +164,29 @@ function lossClauses({ losses, cite }: CitedEpisode, report: Report): readonly s
   return [`the failover discarded ${count}${isOnly ? ", none of them acknowledged" : ""}`];
 }
 
+/** One per region. */
 function outageClauses({ outages, cite }: CitedEpisode, report: Report): readonly string[] {
-  const first = outages[0];
-  const last = outages.at(-1);
-  if (first === undefined || last === undefined) {
-    return [];
-  }
-  const period = periodText(cite.period("outages", periodOfAll(outages.map(periodOfOutage))), report);
-  const longest = OUTAGE_METRICS["outages.rtoMs"].read(outages.filter(({ rtoMs }) => rtoMs !== null));
-  const seen = ` from ${placeOf(first.region)}`;
-  if (outages.length > 1) {
-    const each =
-      last.rtoMs === null || longest === null
-        ? ""
-        : `, for ${formatPeak(cite.range("outages.rtoMs", longest), formatMs)} each`;
-    return [`writes${seen} were unavailable ${cite.number("outages.count", outages.length)} times ${period}${each}`];
-  }
-  return [
-    `writes${seen} were unavailable ${longest === null ? "" : `for ${formatRange(cite.range("outages.rtoMs", longest), formatMs)}, `}${period}`,
-  ];
+  return [...Map.groupBy(outages, ({ region }) => region)].map(([region, own]) => {
+    // The metrics of outages are those of one region.
+    const [name, scope] = report.otherOutages?.some((it) => it.region === region)
+      ? ["otherOutages", { region }]
+      : ["outages", {}];
+    const subject = `writes from ${placeOf(region)} were unavailable`;
+    const period = periodText(cite.period(name, periodOfAll(own.map(periodOfOutage)), scope), report);
+    const longest = OUTAGE_METRICS["outages.rtoMs"].read(own.filter(({ rtoMs }) => rtoMs !== null));
+    if (own.length > 1) {
+      const each =
+        own.at(-1)?.rtoMs === null || longest === null
+          ? ""
+          : `, for ${formatPeak(cite.range(`${name}.rtoMs`, longest, scope), formatMs)} each`;
+      return `${subject} ${cite.number(`${name}.count`, own.length, scope)} times ${period}${each}`;
+    }
+    return `${subject} ${longest === null ? "" : `for ${formatRange(cite.range(`${name}.rtoMs`, longest, scope), formatMs)}, `}${period}`;
+  });
 }
 
 /** Regions share a clause only if their failures began and ended together. The counts of a sampled run's series are estimates without a range. */
-function failureClauses({ failures, cite }: CitedEpisode, report: Report): readonly string[] {
+function failureClauses({ failures, forcedFailovers, outages, cite }: CitedEpisode, report: Report): readonly string[] {
   const isNear = (a: number, b: number): boolean => a === b || Math.abs(a - b) <= EPISODE_DELAY_MS_MAX;
   const byRegion = [...Map.groupBy(failures, ({ region }) => region).values()].map((own) => ({
     own,
@@ -202,9 +206,12 @@ function failureClauses({ failures, cite }: CitedEpisode, report: Report): reado
       const codes = [...new Set(rows.flatMap(({ operations }) => Object.keys(operations.errors)))];
       const scope = { region: regions.join(",") };
       const count = cite.range("operations.failed", exactly(countOf(all)), scope);
-      const period = cite.period("failures", periodOfAll(all), scope);
+      // The buckets of the series would date the outages of these regions a second time, and less exactly.
+      const isDated =
+        forcedFailovers.length > 0 && regions.every((region) => outages.some((it) => it.region === region));
+      const when = isDated ? "" : ` ${failedPeriodText(cite.period("failures", periodOfAll(all), scope), report)}`;
       const code = codes.length === 1 ? ` with ${codes[0]}` : "";
-      return `${report.scale === undefined ? "" : "about "}${countText(count, "operation")} in ${formatList(regions.map(placeOf))} failed${code} ${failedPeriodText(period, report)}`;
+      return `${report.scale === undefined ? "" : "about "}${countText(count, "operation")} in ${formatList(regions.map(placeOf))} failed${code}${when}`;
     });
 }
 

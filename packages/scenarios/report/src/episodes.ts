@@ -1,4 +1,5 @@
 // Groups what went wrong in a run into episodes. Faults and effects that overlap in time are one episode; faults without an effect are none.
+import { sumOf } from "@kvorum/base";
 import { replicationDelayMsOf } from "@kvorum/wan";
 import { EPISODE_DELAY_MS_MAX, EPISODE_LAG_MS_MIN } from "./limits.ts";
 import type { Report, Saturation } from "./report.ts";
@@ -20,7 +21,8 @@ export interface Failures extends Period {
 
 interface Parts {
   readonly faults: FaultRow;
-  /** Forced failovers that discarded entries. */
+  readonly forcedFailovers: FailoverRow;
+  /** Those of them that discarded entries. */
   readonly losses: FailoverRow;
   readonly outages: Outage;
   readonly failures: Failures;
@@ -36,7 +38,10 @@ export type Episode = Period & { readonly [Kind in keyof Parts]: readonly Parts[
 
 type Part = Period & { readonly kind: keyof Parts; readonly row: Parts[keyof Parts] };
 
-/** The worst first: lost writes, then what had not recovered, then by how long clients or data were affected. */
+/** These parts are what was done to the cluster, and the others what came of it. */
+const CAUSES: readonly Part["kind"][] = ["faults", "forcedFailovers"];
+
+/** The worst first: lost writes, then the loss of a region, then what had not recovered, then by how long clients or data were affected. */
 export function episodesOf(report: Report): readonly Episode[] {
   const groups: { toMs: number; readonly parts: Part[] }[] = [];
   for (const part of partsOf(report).toSorted((a, b) => a.fromMs - b.fromMs)) {
@@ -49,11 +54,12 @@ export function episodesOf(report: Report): readonly Episode[] {
     }
   }
   return groups
-    .filter(({ parts }) => parts.some(({ kind }) => kind !== "faults"))
+    .filter(({ parts }) => parts.some(({ kind }) => !CAUSES.includes(kind)))
     .map(({ parts }) => episodeOf(parts))
     .toSorted(
       (a, b) =>
         b.losses.length - a.losses.length ||
+        b.forcedFailovers.length - a.forcedFailovers.length ||
         Number(b.toMs === Infinity) - Number(a.toMs === Infinity) ||
         harmMsOf(b, report) - harmMsOf(a, report) ||
         replicaLagMsOf(b) - replicaLagMsOf(a),
@@ -82,7 +88,16 @@ export function periodOfBacklog({ fromMs, toMs }: RegionBacklog): Period {
 }
 
 function partsOf(report: Report): readonly Part[] {
-  const { faults, failovers, outages, backlogs = [], saturation = [], recoveries = [], phases } = report;
+  const {
+    faults,
+    failovers,
+    outages,
+    otherOutages = [],
+    backlogs = [],
+    saturation = [],
+    recoveries = [],
+    phases,
+  } = report;
   const parts = <Kind extends keyof Parts>(
     kind: Kind,
     rows: readonly Parts[Kind][],
@@ -103,13 +118,18 @@ function partsOf(report: Report): readonly Part[] {
       periodOfFault,
     ),
     ...parts(
+      "forcedFailovers",
+      failovers.filter(({ forced }) => forced),
+      ({ atMs }) => ({ fromMs: atMs, toMs: atMs }),
+    ),
+    ...parts(
       "losses",
       failovers.filter(
         ({ certificate }) => certificate !== null && certificate.entries > 0 && certificate.commits !== 0,
       ),
       ({ atMs }) => ({ fromMs: atMs, toMs: atMs }),
     ),
-    ...parts("outages", outages, periodOfOutage),
+    ...parts("outages", [...outages, ...otherOutages], periodOfOutage),
     ...parts("failures", failuresOf(report), (period) => period).filter(isRecorded),
     ...parts("slowdowns", slowdownsOf(report), (period) => period).filter(isRecorded),
     ...parts("backlogs", backlogs.filter(isFarBehind), periodOfBacklog).filter(isRecorded),
@@ -153,12 +173,13 @@ function episodeOf(parts: readonly Part[]): Episode {
   const rowsOf = <Kind extends keyof Parts>(wanted: Kind): readonly Parts[Kind][] =>
     parts.filter(({ kind }) => kind === wanted).map(({ row }) => row as Parts[Kind]);
   // A recovery's period is that of its fault, so it gives the times only if nothing else does.
-  const measured = parts.filter(({ kind }) => kind !== "faults" && kind !== "recoveries");
+  const measured = parts.filter(({ kind }) => !CAUSES.includes(kind) && kind !== "recoveries");
   const effects = measured.length > 0 ? measured : parts.filter(({ kind }) => kind === "recoveries");
   return {
     fromMs: Math.min(...effects.map(({ fromMs }) => fromMs)),
     toMs: Math.max(...effects.map(({ toMs }) => toMs)),
     faults: rowsOf("faults"),
+    forcedFailovers: rowsOf("forcedFailovers"),
     losses: rowsOf("losses"),
     outages: rowsOf("outages"),
     failures: rowsOf("failures"),
@@ -178,7 +199,9 @@ function harmMsOf(episode: Episode, report: Report): number {
   const { outages, slowdowns, backlogs, overloads } = episode;
   return Math.max(
     failedMsOf(episode, report),
-    outages.reduce((sum, { rtoMs }) => sum + (rtoMs ?? 0), 0),
+    ...Map.groupBy(outages, ({ region }) => region)
+      .values()
+      .map((own) => sumOf(own, ({ rtoMs }) => rtoMs ?? 0)),
     ...slowdowns.map(({ slowMs }) => slowMs),
     ...backlogs.map(({ peakLagMs }) => peakLagMs),
     ...overloads.filter(({ resource }) => resource !== undefined).map(({ fromMs = 0, toMs = 0 }) => toMs - fromMs),

@@ -310,7 +310,10 @@ export const reportSchema = z
     backlogs: z.array(backlogSchema).readonly().optional(),
     /** One per expectation on `timeAboveMs` for which something was measured; absent if there is none. */
     timesAbove: z.array(timeAboveSchema).readonly().optional(),
+    /** As one region saw them. */
     outages: z.array(outageSchema).readonly(),
+    /** Those of every other region that wrote. They count in no metric. Absent without a forced failover. */
+    otherOutages: z.array(outageSchema).readonly().optional(),
     failovers: z.array(failoverSchema).readonly(),
     /** The datacenters that stored a quarantined branch at the end. Absent without a forced failover, and from the reports of earlier releases. */
     quarantinedIn: z.array(z.string()).readonly().optional(),
@@ -362,6 +365,7 @@ export type Measured = Pick<
   | "backlogs"
   | "timesAbove"
   | "outages"
+  | "otherOutages"
   | "failovers"
   | "workloads"
   | "functions"

@@ -60,7 +60,7 @@ export function detailsOf(report: Report): readonly { readonly label: string; re
   const lost = lostFunctionsText(report, new Citations());
   const more = stale.length - STALE_GROUPS_MAX;
   return [
-    { label: "outage", lines: report.outages.map((it) => outageLine(it, report)) },
+    { label: "outage", lines: [...report.outages, ...(report.otherOutages ?? [])].map((it) => outageLine(it, report)) },
     { label: "overload", lines: (report.saturation ?? []).map((it) => saturationLine(it, report)) },
     { label: "recovery", lines: notableRecoveries(report).map((recovery) => recoveryLine(report, recovery)) },
     { label: "failover", lines: report.failovers.map((it) => failoverLine(it, report)) },

@@ -18,14 +18,17 @@ const PARTS = [
 ] as const;
 
 /** Null if there was no outage. */
-export function outagesSection({ outages }: Report): Markup | null {
+export function outagesSection(report: Report): Markup | null {
+  const outages = (["outages", "otherOutages"] as const).flatMap((field) =>
+    (report[field] ?? []).map((outage, i) => ({ outage, path: `${field}[${i}]` })),
+  );
   if (outages.length === 0) {
     return null;
   }
-  const longestMs = Math.max(1, ...outages.map(({ rtoMs }) => rtoMs ?? 0));
-  return markup`<p class="note">An outage lasts from the first failed write to the next acknowledged one, measured by a probe that writes at short intervals without retries, or else by the writes of one region's clients. It has three parts: until an election starts (detect), until a leader is elected or another region takes over (elect), and until a write commits (first commit).</p>
+  const longestMs = Math.max(1, ...outages.map(({ outage }) => outage.rtoMs ?? 0));
+  return markup`<p class="note">An outage lasts from the first failed write to the next acknowledged one, measured by a probe that writes at short intervals without retries, or else by the writes of a region's clients. It has three parts: until an election starts (detect), until a leader is elected or another region takes over (elect), and until a write commits (first commit).</p>
 <ul class="legend">${PARTS.map(({ className, what }) => markup`<li class="${className}"><span class="dot"></span>${what}</li>`)}</ul>
-<ol class="outages">${outages.map((outage, i) => outageItem(outage, `outages[${i}]`, longestMs))}</ol>`;
+<ol class="outages">${outages.map(({ outage, path }) => outageItem(outage, path, longestMs))}</ol>`;
 }
 
 function outageItem(outage: Outage, path: string, longestMs: number): Markup {

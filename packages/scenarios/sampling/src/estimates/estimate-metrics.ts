@@ -76,7 +76,13 @@ export function estimateMetrics(run: SampledRun, context: MetricContext): Omit<M
     durability: estimateDurability(run, { durability: context.durability, failovers }, uncertainty),
     recoveries,
     backlogs: backlogs.periods(context.rttMs),
-    outages: estimateOutages(run, context.availability, context.outages, uncertainty),
+    outages: estimateOutages(run, context.availability.samples, context.availability.context, uncertainty),
+    ...(context.otherAvailability && {
+      // Their number is no metric, so its range is not kept.
+      otherOutages: context.otherAvailability.flatMap((it) =>
+        estimateOutages(run, it.samples, it.context, new RowUncertainty()),
+      ),
+    }),
     failovers: estimateFailovers(run, failovers),
     workloads: context.workloads.map((row, position) => workloadRow(run, row, position)),
     series: {

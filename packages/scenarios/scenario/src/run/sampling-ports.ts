@@ -57,12 +57,19 @@ export interface ResultsPort {
   timeAbove(query: TimeAboveQuery): TimeAbove | null;
 }
 
+export interface RegionAvailability {
+  readonly context: OutageContext;
+  /** The availability probe's samples, or samples derived from the workloads' writes. */
+  readonly samples: readonly AvailabilitySample[];
+}
+
 /** What both kinds of run build their metrics from. The rows describe what was simulated. */
 export interface MetricContext extends Pick<Measured, "links" | "durability" | "workloads"> {
   readonly findings: Findings;
-  readonly outages: OutageContext;
-  /** The availability probe's samples, or samples derived from the workloads' writes. */
-  readonly availability: readonly AvailabilitySample[];
+  /** Of the region whose outages count in the metrics. */
+  readonly availability: RegionAvailability;
+  /** Of every other region that wrote; undefined without a forced failover. */
+  readonly otherAvailability: readonly RegionAvailability[] | undefined;
   readonly predict: Prediction;
   readonly rttMs: (a: string, b: string) => number;
 }
