@@ -58,7 +58,7 @@ test("an operation includes its calls in another region, whose latencies they jo
     ["ap-south-1", 0, 4],
     ["us-east-1", 4, 0],
   ]);
-  expect(report.functions).toMatchObject([{ region: "ap-south-1", succeeded: 4, roundTrips: { p50: 2 } }]);
+  expect(report.functions).toMatchObject([{ region: "ap-south-1", functionMs: { count: 4 }, roundTrips: { p50: 2 } }]);
 });
 
 test("each copy has its own memory, and the own copy's data can be stored", async () => {

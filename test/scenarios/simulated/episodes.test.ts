@@ -217,8 +217,9 @@ test.for([
   ["without a probe", {}],
   ["with a probe", { probes: { availability: { clientRegion: "east" } } }],
 ] as const)("episodes: %s, the loss of a region opens with its cost, even if no write is lost", async ([, fields]) => {
-  const report = await run({
+  const scenario = {
     ...fields,
+    name: "test",
     duration: "12s",
     regionLease: "2s",
     workloads: ["west", "east"].map((clientRegion) => ({ ...WRITES, clientRegion, ratePerSecond: 2 })),
@@ -226,7 +227,8 @@ test.for([
       { at: "1.3s", for: "7s", fault: { kind: "kill", target: "west" } },
       { at: "4s", fault: { kind: "failover", to: "east", force: true } },
     ],
-  });
+  };
+  const report = await runText(JSON.stringify(scenario), TOPOLOGY);
   const [first, ...others] = answerText(report);
   expect(first).toMatch(/^No acknowledged write was lost during the crash of west and the failover to east\. /);
   expect(first?.match(/(?<=rites from )\w+(?= were unavailable for)/g)?.sort()).toEqual(["east", "west"]);

@@ -199,9 +199,7 @@ function harmMsOf(episode: Episode, report: Report): number {
   const { outages, slowdowns, backlogs, overloads } = episode;
   return Math.max(
     failedMsOf(episode, report),
-    ...Map.groupBy(outages, ({ region }) => region)
-      .values()
-      .map((own) => sumOf(own, ({ rtoMs }) => rtoMs ?? 0)),
+    ...[...Map.groupBy(outages, ({ region }) => region).values()].map((own) => sumOf(own, ({ rtoMs }) => rtoMs ?? 0)),
     ...slowdowns.map(({ slowMs }) => slowMs),
     ...backlogs.map(({ peakLagMs }) => peakLagMs),
     ...overloads.filter(({ resource }) => resource !== undefined).map(({ fromMs = 0, toMs = 0 }) => toMs - fromMs),
