@@ -19,11 +19,13 @@ const STARTUP = `
   const kv = await Deno.openKv();
   const user = await kv.get(["users", 7]);
   const { versionstamp } = await kv.set(["started"], true);
-  if (user.value !== "user 7" || versionstamp <= user.versionstamp) throw new Error("not the imported store");
-  Deno.cron("report", "0 0 1 1 *", () => {});`;
+  if (user.value !== "user 7" || versionstamp <= user.versionstamp) throw new Error("not the imported store");`;
 
 const APPLICATIONS = {
-  "main.ts": `${STARTUP} Deno.serve({ hostname: "127.0.0.1", port: 0 }, () => new Response("ok"));`,
+  "main.ts": `${STARTUP}
+    Deno.cron("report", "0 0 1 1 *", () => {});
+    Deno.serve({ hostname: "127.0.0.1", port: 0 }, () => new Response("ok"));`,
+  // Without a cron job, which would keep `deno serve` running after Ctrl-C.
   "server.ts": `${STARTUP} export default { fetch: () => new Response("ok") };`,
 };
 
