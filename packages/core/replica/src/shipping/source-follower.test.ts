@@ -99,6 +99,9 @@ const LEADERLESS = "leader none; refuse a; run 100; refuse b; run 100; announce 
 const TRYING_A = `${LEADERLESS}; run 900; announce c 10; run 900; announce c 10; run 900; announce c 10; run 100`;
 /** The learner has been cut off for two seconds, so `a` is on trial before its backoff has ended. */
 const TRYING_A_EARLY = `cut-off; ${LEADERLESS}; run 900; announce c 10; run 900; announce c 10; run 100`;
+/** The leader `a` has failed, and `b` has proven no age for two seconds, so `a` is on trial before its backoff has ended. */
+const TRYING_LEADER_EARLY =
+  "cut-off; run 100; refuse a; run 100; announce b 10; run 900; announce b 10; run 900; announce b 10; run 100";
 
 test.for([
   ["retries a pull that is not answered", "run 3000", "a", "retry a"],
@@ -133,7 +136,9 @@ test.for([
   ["ends that trial also when its own source is elected", `${TRYING_A}; leader c; run 100`, "c", "stop a"],
   ["continues the trial of a voter that is elected", `${TRYING_A}; leader a; run 100`, "c", "retry a"],
   ["rejects a failed voter that knows of no more entries", `${TRYING_A_EARLY}; announce a 10`, "c", "stop a"],
-  ["accepts that voter once it is elected", `${TRYING_A_EARLY}; leader a; run 100; announce a 10`, "a", "stop c"],
+  ["returns to a failed leader that knows of no more entries", `${TRYING_LEADER_EARLY}; announce a 10`, "a", "stop b"],
+  ["rejects a failed leader that is behind", `${TRYING_LEADER_EARLY}; announce a 9`, "b", "stop a"],
+  ["accepts a failed voter once it is elected", `${TRYING_A_EARLY}; leader a; run 100; announce a 10`, "a", "stop c"],
   [
     "continues the trial of its relay after an election",
     "refuse relay; run 100; deliver a 20; run 100; leader b; run 100",

@@ -81,7 +81,7 @@ export interface SourceView {
 
 interface Trial {
   readonly subscription: Subscription;
-  /** Its source has failed recently, so it must know of entries that the learner lacks. */
+  /** Its source has failed recently, so unless it leads, it must know of entries that the learner lacks. */
   readonly isEarly: boolean;
 }
 
@@ -342,21 +342,15 @@ export class SourceFollower {
   }
 
   /**
-   * Before the election every voter counted as cut off, so the leader's failure is forgotten, also by its trial. A trial of a worse
-   * source ends: it would lead to two changes of source, and each sends a window of entries twice.
+   * Before the election every voter counted as cut off, so the leader's failure is forgotten. A trial of a worse source ends: it
+   * would lead to two changes of source, and each sends a window of entries twice.
    */
   #preferNewLeader(leader: DatacenterId): void {
     this.#options.ranking.elected(leader);
-    const state = this.#state;
-    if (state.trial === null) {
-      return;
-    }
-    const { subscription } = state.trial;
+    const trial = this.#state.trial?.subscription;
     const { byPreference } = this.#sources;
-    if (subscription.source === leader) {
-      this.#state = { ...state, trial: { subscription, isEarly: false } };
-    } else if (byPreference.slice(0, byPreference.indexOf(subscription.source)).includes(leader)) {
-      this.#unsubscribe(subscription);
+    if (trial !== undefined && byPreference.slice(0, byPreference.indexOf(trial.source)).includes(leader)) {
+      this.#unsubscribe(trial);
       this.#endTrial();
     }
   }
@@ -422,7 +416,9 @@ export class SourceFollower {
   }
 
   #verifyTrial({ subscription, isEarly }: Trial, message: ShippedEntries, now: InstantMs): void {
-    if (message.commitIndex < this.#receivedIndex + (isEarly ? 1 : 0)) {
+    // A follower delivers as soon as the leader does but proves no age, so the leader might never be ahead of it.
+    const mustBeAhead = isEarly && subscription.source !== this.#leader;
+    if (message.commitIndex < this.#receivedIndex + (mustBeAhead ? 1 : 0)) {
       this.#failed(subscription, now);
       this.#unsubscribe(subscription);
       this.#endTrial();
