@@ -5,7 +5,7 @@
 // - Nodes of different histories ignore each other. Neither is "later", and wall time decides nothing.
 // - An empty node joins the first history that answers its own query, so a caller that merely uses a peer's name cannot recruit it.
 // - A cluster that was bootstrapped without hearing from every member is provisional towards those members. It stops if one of them has
-//   an existing history (loop/history-conflict.ts). Nodes share which members they have heard from since; that set only shrinks.
+//   an existing history (divergence/history-conflict.ts). Nodes share which members they have heard from since; that set only shrinks.
 // - A node also tells the members that it has applied, even to a caller that it refuses. So a removed member, to which nothing is sent
 //   any more, learns of its removal when it connects. It serves again once its own log has passed that position and names it.
 import { createLogIndex, type DatacenterId, type InstantMs } from "@kvorum/base";
