@@ -147,4 +147,152 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
     ],
     killedBy: { test: "packages/core/replica/src/requests/forwarder.test.ts" },
   },
+  {
+    name: "leader-must-be-ahead",
+    pitfall: "a learner stays with a follower, since the leader that once failed is never ahead of it",
+    edits: [
+      {
+        file: "packages/core/replica/src/shipping/source-follower.ts",
+        find: "isEarly && subscription.source !== this.#leader",
+        replace: "isEarly",
+      },
+    ],
+    killedBy: { test: "packages/core/replica/src/shipping/source-follower.test.ts" },
+  },
+  {
+    name: "status-needs-the-log",
+    pitfall: "a replica has no status while an entry of an unapplied epoch is corrupt",
+    edits: [
+      {
+        file: "packages/core/replica/src/cluster/membership.ts",
+        find: '["data_corrupt", "disk_full",',
+        replace: '["disk_full",',
+      },
+    ],
+    killedBy: { test: "packages/core/replica/src/cluster/membership.test.ts" },
+  },
+  {
+    name: "empty-epoch-is-no-source",
+    pitfall: "a replica whose epoch has no entry refuses the claimant that needs its log",
+    edits: [
+      {
+        file: "packages/core/replica/src/loop/ship-step.ts",
+        find: "if (!isOfUse ||",
+        replace: "if (!isOfUse || !membership.knowsItsEpoch ||",
+      },
+    ],
+    killedBy: { test: "test/replication/faults/claim-after-an-empty-epoch.test.ts" },
+  },
+  {
+    name: "probe-stays-subscribed",
+    pitfall: "a voter's probe still receives entries when it has a leader again",
+    edits: [
+      {
+        file: "packages/core/replica/src/failover/leaderless-probe.ts",
+        find: "this.#options.pendingRequests.close(message.subscription);",
+        replace: "",
+      },
+    ],
+    killedBy: { test: "test/replication/faults/probe-stays-subscribed.test.ts" },
+  },
+  {
+    name: "recovering-voter-never-campaigns",
+    pitfall: "recovering voters with the longest log refuse every candidate, and do not campaign",
+    edits: [
+      {
+        file: "packages/core/raft/src/candidate.ts",
+        find: "mayVoteWhileRecovering(recovery, candidacy)",
+        replace: "false",
+      },
+    ],
+    killedBy: { test: "packages/core/raft/src/raft.test.ts" },
+  },
+  {
+    name: "checker-ignores-fenced-branch",
+    pitfall: "the checker misses the entries that a fenced voter has quarantined",
+    edits: [
+      { file: "packages/tools/fault-search/src/checkers/lost-branches.ts", find: " && !isContinued", replace: "" },
+    ],
+    killedBy: { test: "packages/tools/fault-search/src/checkers/lost-branches.test.ts" },
+  },
+  {
+    name: "checker-trusts-wiped-disk",
+    pitfall: "the checker takes a wiped disk as proof that a write had no majority",
+    edits: [
+      {
+        file: "packages/tools/fault-search/src/checkers/lost-branches.ts",
+        find: "stores?.wasWiped ?",
+        replace: "false ?",
+      },
+    ],
+    killedBy: { test: "packages/tools/fault-search/src/checkers/lost-branches.test.ts" },
+  },
+  {
+    name: "checker-ignores-later-branch",
+    pitfall: "the checker misses lost writes in the branch of a discarded epoch",
+    edits: [
+      {
+        file: "packages/tools/fault-search/src/checkers/lost-branches.ts",
+        find: "if (branch.epoch <= epoch) {",
+        replace: "if (true) {",
+      },
+    ],
+    killedBy: { test: "packages/tools/fault-search/src/checkers/lost-branches.test.ts" },
+  },
+  {
+    name: "checker-certifies-retry",
+    pitfall: "the checker takes the retry of a surviving commit for a lost write",
+    edits: [
+      {
+        file: "packages/tools/fault-search/src/checkers/lost-branches.ts",
+        find: "prefix.flatMap(commitRecordsOf)",
+        replace: "[]",
+      },
+    ],
+    killedBy: { test: "packages/tools/fault-search/src/checkers/lost-branches.test.ts" },
+  },
+  {
+    name: "checker-takes-refused-claim",
+    pitfall: "a refused request hides the false --primary-down of the claim in flight",
+    edits: [
+      {
+        file: "packages/tools/fault-search/src/checkers/rival-epochs.ts",
+        find: "this.#cluster().datacenter(claimant).replica?.hasOperatorRequests === false",
+        replace: "true",
+      },
+    ],
+    killedBy: { test: "packages/tools/fault-search/src/checkers/rival-epochs.test.ts" },
+  },
+  {
+    name: "client-keeps-stuck-connection",
+    pitfall: "a simulated client keeps a connection on which a call has timed out",
+    edits: [
+      {
+        file: "packages/simulation/cluster/src/simulated/sim-connection.ts",
+        find: "this.#socket === socket ?",
+        replace: "false ?",
+      },
+    ],
+    killedBy: { test: "packages/tools/fault-search/src/run/found-seeds.heavy.test.ts" },
+  },
+  {
+    name: "killed-start-fails",
+    pitfall: "the late error of a killed start counts as a crash on the disk that replaced its own",
+    edits: [
+      {
+        file: "packages/simulation/cluster/src/simulated/sim-datacenter.ts",
+        find: "start > this.#abortedStart",
+        replace: "true",
+      },
+    ],
+    killedBy: { test: "packages/tools/fault-search/src/run/found-seeds.heavy.test.ts" },
+  },
+  {
+    name: "operator-misses-voterless-epoch",
+    pitfall: "the simulated operator ignores an epoch whose only voter has lost its disk",
+    edits: [
+      { file: "packages/operations/cluster/src/faults/outage.ts", find: "return haveAllLeft ||", replace: "return" },
+    ],
+    killedBy: { test: "packages/tools/fault-search/src/run/found-seeds.heavy.test.ts" },
+  },
 ];

@@ -90,7 +90,11 @@ export async function recoverByForce(
     const isInterrupted = mishap === "interrupted" && loss.isActive;
     if (!isOwed && !needsOperator(virtual)) {
       if (isOver() && isSettled(virtual)) {
-        return;
+        // A claim continues after its command has failed, and may still freeze nodes.
+        if (!virtual.replicas.some(({ hasOperatorRequests }) => hasOperatorRequests)) {
+          return;
+        }
+        simulator.probe("request_outlived_outage");
       }
     } else if (!(isInterrupted && loss.isClaimed)) {
       lateAttempts += isOwed ? 0 : 1;
@@ -110,12 +114,11 @@ export async function recoverByForce(
   }
 }
 
-/** A node that is down may return with a promise or a later epoch, a claim may still freeze nodes, and a corrupt disk will be replaced. */
+/** A node that is down may return with a promise or a later epoch, and a corrupt disk will be replaced. */
 function isSettled({ replicas, datacenters }: SimControls): boolean {
   return (
     replicas.length === datacenters.filter(({ isLost }) => !isLost).length &&
     datacenters.every(({ isLost, isRotten }) => isLost || !isRotten) &&
-    !replicas.some(({ hasOperatorRequests }) => hasOperatorRequests) &&
     new Set(replicas.map(({ status }) => status.epoch)).size === 1 &&
     replicas.some(({ status }) => status.role === "leader")
   );

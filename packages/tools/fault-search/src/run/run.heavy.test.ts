@@ -137,8 +137,8 @@ test("run: another region finishes the failover of a claimant whose region is lo
   expect(result.probes).toMatchObject({ lost_for_good: 1, forced_failover: 1, lone_survivor: 1 });
 });
 
-/** Europe has one datacenter, which promises epoch 1 to itself at about 5.3 s. Its claim then reaches no other region. */
-async function runIsolatedClaim(fault: RunPlan["faults"][number]) {
+/** Each region has one datacenter. Fails if a guarantee is violated. @returns the probes */
+async function runOnThreeNodes(faults: RunPlan["faults"]) {
   const regions = [
     { region: "us-east4", datacenters: ["us-a"] },
     { region: "europe-west3", datacenters: ["eu-a"] },
@@ -146,15 +146,38 @@ async function runIsolatedClaim(fault: RunPlan["faults"][number]) {
   ];
   const topology = createTopology({ name: "three", primaryRegion: "us-east4", regions }, { source: "a test" });
   const plan = drawRunPlan({ seed: 1, safetyMs: 20_000, topology });
-  const faults: RunPlan["faults"] = [
-    { kind: "lose-primary", to: parseRegion("europe-west3"), how: "cut", atMs: 2_000, durationMs: 4_100 },
-    { kind: "partition", a: "eu-a", b: null, oneWay: true, atMs: 5_200, durationMs: 3_000 },
-    fault,
-  ];
   const result = await run({ ...plan, settings: { ...plan.settings, regionLeaseMs: 10_000 }, clocks: {}, faults });
   expect(describeFailure(result)).toBeNull();
   return result.probes;
 }
+
+/** Europe promises epoch 1 to itself at about 5.3 s. Its claim then reaches no other region. */
+function runIsolatedClaim(fault: RunPlan["faults"][number]) {
+  return runOnThreeNodes([
+    { kind: "lose-primary", to: parseRegion("europe-west3"), how: "cut", atMs: 2_000, durationMs: 4_100 },
+    { kind: "partition", a: "eu-a", b: null, oneWay: true, atMs: 5_200, durationMs: 3_000 },
+    fault,
+  ]);
+}
+
+test("run: the operator stays while a claim continues after its command has failed", async () => {
+  const probes = await runOnThreeNodes([
+    { kind: "lose-primary", to: parseRegion("europe-west3"), how: "cut", atMs: 2_000, durationMs: 3_500 },
+    { kind: "pause", datacenters: [parseDatacenterId("eu-a")], atMs: 5_200, durationMs: 6_000 },
+  ]);
+  expect(probes.begin_epoch_unreachable).toBe(1);
+  expect(probes.request_outlived_outage).toBeGreaterThan(0);
+});
+
+test("run: one of two operators who claim the same epochs succeeds", async () => {
+  const outage = { kind: "lose-primary", how: "cut", atMs: 2_000, durationMs: 12_000 } as const;
+  const probes = await runOnThreeNodes([
+    { ...outage, to: parseRegion("europe-west3") },
+    { ...outage, to: parseRegion("asia-southeast1") },
+  ]);
+  expect(probes).toMatchObject({ fault_lose_primary: 2, forced_failover: 1 });
+  expect(probes.begin_epoch_epoch_refused).toBeGreaterThan(0);
+});
 
 test("run: the operator finishes the claim of a node that was down when the outage ended", async () => {
   const datacenters = [parseDatacenterId("eu-a")];
@@ -216,25 +239,6 @@ test("run: a second forced failover recovers from the loss of a datacenter that 
   });
   expect(describeFailure(result)).toBeNull();
   expect(result.probes).toMatchObject({ forced_failover: 2, lost_for_good: 1 });
-});
-
-test.each([
-  ["a replica reports its status while an entry of an epoch that it has not applied is corrupt", 10_024],
-  ["a write is certified as lost when fenced voters have quarantined it and are then lost", 10_481],
-  ["a lost write is known although one of its two copies was on a disk that was wiped", 20_773],
-  ["a claimant fetches the log of a replica whose own epoch ended before its first commit", 30_577],
-  ["probes and abandoned subscriptions leave a thin link to the backlog", 53_940],
-  ["lost writes are found in the branch of a later epoch that was begun and discarded", 80_569],
-  ["the operator finishes a claim that continued after its command had failed", 100_982],
-  ["one of two operators who claim the same epochs succeeds", 101_747],
-  ["the retry of a commit from before the fork hides no lost write", 200_921],
-  ["a client replaces a connection that is stuck in retransmission", 201_531],
-  ["new voters with the longest log elect a leader before their recovery has ended", 212_361],
-  ["a start on a damaged disk that is replaced at the same instant is no crash", 650_673],
-  ["a forced failover ends an epoch whose only voter has lost its disk", 660_335],
-  ["a refused claim does not hide the false --primary-down of the claim in flight", 220_521],
-])("run: %s (seed %i)", { tags: ["full"] }, async (_, seed) => {
-  expect(describeFailure(await run(drawRunPlan({ seed, safetyMs: 60_000 })))).toBeNull();
 });
 
 test("run: bounded reads are checked on a state from after the faults, also in a delayed region", async () => {
