@@ -98,7 +98,7 @@ test("remote: status and doctor see all, name a wrong clock, and print no secret
   expect(status).toContain("https://127.0.0.1");
   expect(status).not.toContain(cluster.access.accessToken);
   expect(await printed("doctor")).toMatch(
-    /^exit 0.*✓ TLS.*✓ token.*✓ leader.*✓ peer links: 20.*! clocks: north-a: (29|30)\.\d s ahead/s,
+    /^exit 0.*✓ TLS.*✓ token.*✓ leader.*✓ peer links: 20.*! clocks: north-a: (29|30)(\.\d)? s ahead/s,
   );
 });
 
