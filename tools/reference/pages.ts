@@ -142,7 +142,7 @@ Head office;12;95;
 \`\`\`
 
 Commas, semicolons or tabs separate the cells. Each pair of regions needs a time in only one direction.
-If both directions are given, kvorum uses their mean. Rows and columns such as \`Total\` and \`Average\` are skipped.
+If both directions are given, kvorum uses their mean. Rows and columns such as \`Total\`, \`Average\` and \`Notes\` are skipped.
 
 A table may instead have one pair per row, such as \`us-east4,europe-west3,87.5\`.
 If it has several columns of times, kvorum uses the one whose heading says median or p50.
