@@ -1,17 +1,9 @@
 // The copies of a script's application, as its functions, its play, its setup and its teardown get them.
 import { formatList, KvorumError } from "@kvorum/base";
 import type { ApplicationCopy } from "@kvorum/script-host";
+import type { ScriptApps } from "../workload/script-apps.ts";
 
-/** The copies of the scenario's `application`. */
-export interface ScriptApps<App = unknown> {
-  /** The copy in the workload's `clientRegion`. Outside a workload, the one in the topology's primary region. */
-  readonly app: App;
-  /**
-   * The copy in any region of the topology or of a function workload. Its KV calls come from that region, and reaching it takes no time.
-   * @throws KvorumError invalid_argument — that region has no copy
-   */
-  appIn(region: string): App;
-}
+export type { ScriptApps };
 
 /** @param copies by region; empty without an application */
 export function scriptAppsOf(copies: ReadonlyMap<string, ApplicationCopy>, ownRegion: string): ScriptApps {

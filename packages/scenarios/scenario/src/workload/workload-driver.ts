@@ -12,8 +12,8 @@ import type { Check } from "@kvorum/report";
 import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import type { RecordedClient } from "../recording/client-history.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
-import type { ScriptApps } from "../script/script-apps.ts";
 import type { LoadPhase } from "./arrivals.ts";
+import type { ScriptApps } from "./script-apps.ts";
 
 /** An operation with a due time. Drivers add their own fields. */
 export interface PlannedOperation {

@@ -4,10 +4,10 @@ import type { ClusterKv } from "@kvorum/cluster";
 import type { Check } from "@kvorum/report";
 import { z } from "zod";
 import { functionNameText } from "../../common-schema.ts";
-import type { ScriptApps } from "../../script/script-apps.ts";
 import type { LoadPhase } from "../arrivals.ts";
 import { loadFields, ONE_RATE } from "../load-schema.ts";
 import { type ClientOperation, planOperations } from "../plan-operations.ts";
+import type { ScriptApps } from "../script-apps.ts";
 import { type FunctionClient, WorkloadDriver } from "../workload-driver.ts";
 import type { WorkloadKind } from "../workload-kind.ts";
 
