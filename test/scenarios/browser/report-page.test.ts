@@ -88,6 +88,19 @@ test.each(["sample", "run"])("report page, %s: on a phone nothing overflows, and
   expect(await overlapping(shown.page, ".map-label")).toEqual([]);
 });
 
+test("report page: on a phone the failed check is on the first screen, and every metric is whole", async () => {
+  await using shown = await showPage(browser, join(directory, "sample", "report.html"));
+  const { page } = shown;
+  const failed = page.locator((await page.locator("a.verdict").getAttribute("href")) ?? "");
+  expect(await failed.textContent()).toContain("1 of 3 are off");
+  const box = await failed.boundingBox();
+  expect(box && box.y + box.height).toBeLessThan(page.viewportSize()?.height ?? 0);
+  const scrolling = await page
+    .locator(".scroll:has(table.regions)")
+    .evaluateAll((areas) => areas.map((area) => area.scrollWidth > area.clientWidth));
+  expect(new Set(scrolling)).toEqual(new Set([false]));
+});
+
 for (const viewport of [
   { width: 1_440, height: 900 },
   { width: 1_366, height: 768 },

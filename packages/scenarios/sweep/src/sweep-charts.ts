@@ -124,7 +124,11 @@ function curves(sweep: Sweep, axis: Axis, chart: Chart): Markup | null {
   return series.length === 0 ? null : curveFigure(sweep, axis, { ...chart, series, hasLegend: chart.lines.length > 1 });
 }
 
-function curveFigure({ points }: Sweep, { path }: Axis, { heading, meaning, unit, series, hasLegend }: Curves): Markup {
+function curveFigure(
+  { points, boundary }: Sweep,
+  { path }: Axis,
+  { heading, meaning, unit, series, hasLegend }: Curves,
+): Markup {
   const values = points.map((point) => point.values[path] ?? "");
   const magnitudes = values.flatMap((value) => magnitudeOf(value) ?? []);
   const isNumeric = magnitudes.length === values.length;
@@ -146,6 +150,10 @@ function curveFigure({ points }: Sweep, { path }: Axis, { heading, meaning, unit
       saturated,
     })),
     series,
+    limit:
+      boundary?.outcome === "found"
+        ? { index: values.indexOf(boundary.passes), label: `passes at ${boundary.passes}` }
+        : undefined,
   });
   const legend = series.map(
     ({ label, className }) =>

@@ -5,7 +5,7 @@ import { DRAWING_STYLE, type Markup, markup, ScrollArea, STATIC_PAGE_POLICY } fr
 import { REPORT_STYLE } from "@kvorum/report";
 import { Fragment, h } from "preact";
 import { renderToString } from "preact-render-to-string";
-import { findingsOf, type Sweep } from "./sweep.ts";
+import { findingsOf, isPlacement, type Sweep } from "./sweep.ts";
 import { sweepCharts } from "./sweep-charts.ts";
 import { sweepColumns } from "./sweep-table.ts";
 
@@ -14,7 +14,7 @@ const SWEEP_STYLE = `
 .finding:first-child { color: var(--ink); font-size: 1.15rem; font-weight: 600; }
 @media (min-width: 56rem) { figcaption { min-height: 2lh; } }
 .left { text-align: left; }
-tr.saturated :is(th, td) { color: var(--bad); }
+tr.failing td { background: var(--bad-wash); color: var(--bad); }
 .charts .ranking { grid-column: 1 / -1; }
 .ranking :is(th, td) { text-align: left; }
 .ranking small { display: block; color: var(--soft); font-weight: 400; }
@@ -61,7 +61,7 @@ function table(sweep: Sweep): Markup {
   const head = columns.map(({ heading, unit, align }) => markup`<th class=${align}>${heading}<br/>${unit}</th>`);
   const rows = sweep.points.map(
     (point, row) =>
-      markup`<tr class=${point.saturated ? "saturated" : null}>${columns.map(({ cell, align }) => markup`<td class=${align}>${cell(point, row)}</td>`)}</tr>`,
+      markup`<tr class=${point.saturated || (!point.ok && !isPlacement(sweep)) ? "failing" : null}>${columns.map(({ cell, align }) => markup`<td class=${align}>${cell(point, row)}</td>`)}</tr>`,
   );
   return markup`<table><thead><tr>${head}</tr></thead><tbody>${rows}</tbody></table>`;
 }

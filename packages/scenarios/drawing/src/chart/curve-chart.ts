@@ -30,6 +30,8 @@ export interface CurveChartOptions {
     readonly saturated: boolean;
   }[];
   readonly series: readonly CurveSeries[];
+  /** A vertical line at the point with this index. */
+  readonly limit?: { readonly index: number; readonly label: string } | undefined;
 }
 
 /** Past this ratio of the largest mean to the smallest, a linear axis would flatten the lower curves. */
@@ -47,6 +49,7 @@ export function CurveChart(options: CurveChartOptions): Markup {
 ${saturatedBands(options, xs)}
 ${valueLines(scale, unit)}
 ${ticks(options, xs)}
+${limitLine(options, xs)}
 <text class="tick" x="${xOf(0.5)}" y="${PLOT.height + 8}" text-anchor="middle">${axis.label}</text>
 ${series.map((one) => curve(one, { xs, scale, unit, isJoined: axis.scale !== "categories" }))}
 </svg>`;
@@ -86,6 +89,17 @@ function saturatedBands({ points }: CurveChartOptions, xs: readonly number[]): r
     return markup`<rect class="band" x="${left}" width="${right - left}" y="${PLOT.top}" height="${FOOT - PLOT.top}"/>
 ${isFirst ? markup`<text class="tick band-label" x="${Math.max(right, PLOT.left + 110)}" y="${PLOT.top - 6}" text-anchor="end">saturated</text>` : null}`;
   });
+}
+
+/** Its label is inside the plot, since that of the saturated part is above it. */
+function limitLine({ limit }: CurveChartOptions, xs: readonly number[]): Markup | null {
+  const x = limit && xs[limit.index];
+  if (limit === undefined || x === undefined) {
+    return null;
+  }
+  const isOnRight = x > xOf(0.5);
+  return markup`<line class="limit" x1="${x}" x2="${x}" y1="${PLOT.top}" y2="${FOOT}"/>
+<text class="tick band-label" x="${x + (isOnRight ? -6 : 6)}" y="${PLOT.top + 14}" text-anchor=${isOnRight ? "end" : "start"}>${limit.label}</text>`;
 }
 
 /** A mark at every point, and a label where it does not overlap the previous one. */

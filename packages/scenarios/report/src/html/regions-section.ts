@@ -20,9 +20,9 @@ export function regionsSection(report: Report): Markup {
     ...regions.map((row) => regionSentence(row, report)),
     ...regions.flatMap((row) => troublesOf(row).map((trouble) => `${row.region}: ${trouble}.`)),
   ];
-  const quorum = markup`<tbody><tr><th scope="row">leaders</th><th scope="row" class="metric">append until durable on two</th><td>${count("quorumMs.count", quorumMs.count)}</td>${PERCENTILES.map(
+  const quorum = markup`<tbody><tr><th scope="row">leaders</th><th scope="row" class="metric">append until durable on two</th><td data-label="samples">${count("quorumMs.count", quorumMs.count)}</td>${PERCENTILES.map(
     (it) =>
-      markup`<td>${quorumMs[it] === undefined ? NOT_MEASURED : metricValue({ path: `quorumMs.${it}`, value: quorumMs[it], format: formatMs })}</td>`,
+      markup`<td data-label=${labelOf(it)}>${quorumMs[it] === undefined ? NOT_MEASURED : metricValue({ path: `quorumMs.${it}`, value: quorumMs[it], format: formatMs })}</td>`,
   )}</tr></tbody>`;
   return markup`<p class="note">Of the whole run. Workloads are open-loop: latency counts from an operation's scheduled start. A script's own calls count from when it makes them. Each metric is defined next to its <a href="#distributions">distribution</a>.</p>
 ${metricsTable(report, { name: "Metrics of the run", rows: regions, path: "regions", phase: "" }, isMeasured(quorumMs) ? quorum : null)}
@@ -65,12 +65,12 @@ function metricsTable(report: Report, { name, rows, path, phase }: MetricsTable,
     const distributions = REGION_METRICS.flatMap(({ name: metric, heading }) => {
       const results = PERCENTILES.flatMap((it) => find(`${metric}.${it}`) ?? []);
       shown.push(...results);
-      const cells = PERCENTILES.map((it) => find(`${metric}.${it}`)).map(
-        (it) =>
-          markup`<td>${it === undefined ? NOT_MEASURED : metricValue({ path: `${at}.${it.name}`, value: it.value, text: markedText(it) })}</td>`,
-      );
+      const cells = PERCENTILES.map((percentile) => {
+        const it = find(`${metric}.${percentile}`);
+        return markup`<td data-label=${labelOf(percentile)}>${it === undefined ? NOT_MEASURED : metricValue({ path: `${at}.${it.name}`, value: it.value, text: markedText(it) })}</td>`;
+      });
       const samples = count(`${at}.${metric}.count`, find(`${metric}.count`)?.value ?? 0);
-      return results.length === 0 ? [] : { heading, cells: markup`<td>${samples}</td>${cells}` };
+      return results.length === 0 ? [] : { heading, cells: markup`<td data-label="samples">${samples}</td>${cells}` };
     });
     const shares = [
       {
@@ -97,8 +97,13 @@ function metricsTable(report: Report, { name, rows, path, phase }: MetricsTable,
   return markup`${ScrollArea({
     name,
     children: markup`<table class="regions">
-<thead><tr><th>Region</th><th class="metric">metric</th><th>samples</th><th>min</th><th>p50</th><th>p90</th><th>p95</th><th>p99</th><th>p99.9</th><th>max</th></tr></thead>
+<thead><tr><th>Region</th><th class="metric">metric</th><th>samples</th>${PERCENTILES.map((it) => markup`<th>${labelOf(it)}</th>`)}</tr></thead>
 ${bodies}${footer}
 </table>`,
   })}${legend === "" ? null : markup`<p class="note">${legend}</p>`}`;
+}
+
+/** Heads its column, and on a phone each of its cells. */
+function labelOf(percentile: (typeof PERCENTILES)[number]): string {
+  return percentile === "p999" ? "p99.9" : percentile;
 }

@@ -5,7 +5,7 @@ body { max-width: 80rem; margin: 0 auto; padding: 0 1.25rem 4rem; }
 main { padding-top: 1rem; outline: none; }
 header.run { display: flex; flex-wrap: wrap; gap: 0.25rem 1.5rem; align-items: baseline; justify-content: space-between; }
 header.run h1 { margin: 0; font-size: 1.15rem; letter-spacing: -0.01em; }
-header.run .verdict { gap: 0.3rem; margin: 0; padding: 0.15rem 0.8rem; font-size: 0.88rem; }
+header.run .verdict { text-decoration: none; gap: 0.3rem; margin: 0; padding: 0.15rem 0.8rem; font-size: 0.88rem; }
 header.run .facts { flex-basis: 100%; margin: 0; }
 header.run .facts > span { display: inline-block; font-size: 0.8rem; }
 #answer { margin-top: 0.9rem; }
@@ -30,7 +30,16 @@ header.run .facts > span { display: inline-block; font-size: 0.8rem; }
 .medians thead th { padding-right: 0; }
 .medians .first :is(th, td) { padding-top: 0.25rem; border-top: 1px solid var(--line); }
 .regions tbody th { vertical-align: top; }
-tr > th.metric { position: static; padding-left: 0.6rem; color: var(--soft); font-weight: 400; text-align: left; }
+tr > th.metric { padding-left: 0.6rem; color: var(--soft); font-weight: 400; text-align: left; }
+@media screen and (width < 48rem) {
+  .regions, .regions tbody { display: block; }
+  .regions thead { position: absolute; width: 1px; overflow: hidden; clip-path: inset(50%); }
+  .regions tbody tr { display: grid; grid-template-columns: repeat(4, 1fr); padding-block: 0.25rem; border-bottom: 1px solid var(--line); }
+  .regions tbody tr > :is(th, td) { padding-inline: 0; border: 0; text-align: left; white-space: normal; }
+  .regions :is(tbody th, td[colspan]) { grid-column: 1 / -1; }
+  .regions td[data-label]::before { content: attr(data-label); display: block; color: var(--soft); font-size: 0.72rem; }
+}
+#failed { margin-top: 0.5rem; }
 #checks { margin-top: 1.1rem; }
 #checks h2 { font-size: 0.95rem; }
 @media print, (min-width: 48rem) { td, thead th, .medians thead th { white-space: normal; } }
