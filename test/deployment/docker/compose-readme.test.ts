@@ -64,6 +64,9 @@ async function checkConsole(url: string): Promise<void> {
     .getByText(/^lag \d/)
     .first()
     .waitFor();
+  await page.getByRole("button", { name: "Write", exact: true }).first().click();
+  await page.getByRole("region", { name: "Client A" }).getByText("Saved in").waitFor();
+  await page.locator(".clients-watched .clients-current").nth(3).getByText("hello").waitFor();
   await page.getByRole("button", { name: "As a table" }).click();
   await page.getByRole("table", { name: "Datacenters" }).getByRole("button", { name: "eu-west-1-b" }).click();
   await page.getByRole("button", { name: "Kill" }).click();

@@ -33,7 +33,7 @@ test("console: the page shows every datacenter of the cluster", async () => {
   await page.locator(".map-datacenter").nth(6).waitFor();
   expect(await page.locator(".map-datacenter").count()).toBe(7);
   await page.getByRole("heading", { name: /^Virginia takes the writes/ }).waitFor();
-  expect(await page.locator(".timeline-lanes li").allTextContents()).toEqual([]);
+  expect(await page.locator(".timeline-events li").allTextContents()).toEqual([]);
   await page.getByText("Nothing was written since the console started.").waitFor();
   expect(errorOutput).toEqual([]);
 });
@@ -51,7 +51,8 @@ test("console: a write, the read that follows it, the charts and the trace fit a
   await page.getByRole("button", { name: "Write", exact: true }).first().click();
   await page.getByText(/Read in/).waitFor();
   await page.locator(".trace-place", { hasText: "asia-southeast1-b" }).waitFor();
-  await page.getByRole("button", { name: "Start light traffic" }).waitFor({ state: "detached" });
+  await page.getByText("Nothing was written").waitFor({ state: "detached" });
+  expect(await page.getByRole("button", { name: "Start light traffic" }).isEnabled()).toBe(true);
   await expectResultsInWindow(page);
 });
 

@@ -145,6 +145,31 @@ test("data view: deletes an undecodable entry, and creates only keys that do not
   expect((await kv.get(["broken"])).value).toBe(5n);
 });
 
+test("data view: an edit outlasts a look at another entry", async () => {
+  await ui.click('["order", 3]');
+  await editor().fill('{"total": 333}');
+  await ui.click('["order", 4]');
+  await awaitRow("Entries", /\["order", 3\].*edit not saved/);
+  await ui.click('["order", 3]');
+  expect(await editor().inputValue()).toBe('{"total": 333}');
+  await ui.click("Cancel");
+  await ui.page.getByText("edit not saved").waitFor({ state: "detached" });
+});
+
+test("data view: after the only entry of the last page is deleted, the page before it is shown", async () => {
+  await kv.set(["order", 100], 0);
+  await setPrefix("order");
+  for (const last of ['["order", 49]', '["order", 99]']) {
+    await awaitRow("Entries", last);
+    await ui.click("Next");
+  }
+  await ui.click('["order", 100]');
+  await ui.click("Delete");
+  await ui.click("Delete in all regions");
+  await awaitRow("Entries", '["order", 99]');
+  await setPrefix("");
+});
+
 test("data view: shows the old version of a partitioned region, and a region that is down", async () => {
   const old = await kv.get(["order", 2]);
   await ui.click('["order", 2]');
@@ -155,6 +180,10 @@ test("data view: shows the old version of a partitioned region, and a region tha
   await awaitRow("Entries", "'new'");
   await ui.page.getByLabel("Read from").selectOption("europe-west3");
   await awaitRow("Entries", "{ total: 2 }");
+  await ui.click('["order", 5]');
+  await ui.click("Delete");
+  await ui.click("Delete in all regions");
+  await awaitText("Deleted. europe-west3 has not received it yet.");
   await ask(workplace, "fault", "kill", "virginia");
   await awaitRow("Regions", "us-east4unreachable");
   await awaitText("read at frankfurt, may be behind");

@@ -1,4 +1,4 @@
-// The console's "Find races" button, while `kvorum dev` runs the notes example.
+// The Requests view and its "Find races" button, while `kvorum dev` runs the notes example.
 import { cpSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -7,7 +7,9 @@ import { DevSession } from "../../support/dev-session.ts";
 import { Workplace } from "../../support/kvorum.ts";
 import { expectUsableLayout, openLaptopPage } from "./laptop-page.ts";
 
-test("find races: the console shows the race of a request that was just made", { tags: ["full"] }, async () => {
+test("find races: the console shows a request that was just made, with its calls and its race", {
+  tags: ["full"],
+}, async () => {
   vi.stubEnv("PATH", [join(REPOSITORY_DIRECTORY, "node_modules", "deno"), process.env.PATH].join(delimiter));
   onTestFinished(() => void vi.unstubAllEnvs());
   await using project = new Workplace();
@@ -20,6 +22,11 @@ test("find races: the console shows the race of a request that was just made", {
   await dev.logged(/POST \/notes\/:id\/like|POST \/notes\/1\/like/);
   await using ui = await openLaptopPage();
   await ui.page.goto(consoleUrl);
+  await ui
+    .pane("Routes")
+    .getByText(/POST \/notes\/.*\/like/)
+    .waitFor();
+  await ui.pane("Waterfall").getByText('get ["note", "1"]').first().waitFor();
   await ui.click("Find races");
   await ui.pane("Races").getByText("lost-update at db.ts:44").waitFor({ timeout: 120_000 });
   expect(await ui.pane("Races").textContent()).toContain('set ["note", "1"]');

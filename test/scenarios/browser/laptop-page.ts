@@ -50,8 +50,7 @@ export async function expectToFitWindow(page: Page): Promise<void> {
   expect(await page.locator("html").evaluate((root) => root.scrollHeight)).toBe(LAPTOP.height);
 }
 
-const RESULTS =
-  ".clients-card, .clients-watched, .timeline-plot canvas, .timeline-lanes li, .trace-waterfall, .map-name";
+const RESULTS = ".clients-card, .clients-watched, .timeline-plot canvas, .timeline-events, .trace-waterfall, .map-name";
 
 /**
  * At two common laptop sizes, the Cluster view shows the clients with their answers, both charts and the whole write trace:

@@ -22,6 +22,7 @@ async function begin(lesson: string): Promise<Reader> {
   const page = await built.browser.newPage({ reducedMotion: "reduce", viewport: { width: 390, height: 844 } });
   await page.goto(built.server.url);
   await page.getByLabel("Speed").selectOption("10");
+  await page.getByRole("tab", { name: "Lessons" }).click();
   await page.getByRole("button", { name: lesson }).click();
   const next = page.getByRole("button", { name: "Continue" });
   return {

@@ -175,7 +175,7 @@ test("page: user input is rendered as text", async () => {
   const act = { kind: "fault", action: { kind: "heal", a: text, b: null } } as const;
   await tell(
     page,
-    { kind: "scene", scene: { ...SCENE, watched: { key: text, values: [] } } },
+    { kind: "scene", scene: { ...SCENE, watched: { key: text, keyId: "", askedAtMs: 0, values: [], latest: null } } },
     { kind: "event", event: { kind: "acted", id: 1, atMs: 0, act } },
     {
       kind: "event",

@@ -66,7 +66,7 @@ test("layout: the answers, the charts and the whole trace fit a laptop's window,
   await page.getByText("Stale read.").waitFor();
   await page.locator(".trace-place", { hasText: "asia-southeast1-b" }).waitFor();
   await page.getByText("Singapore, eventual reads").waitFor();
-  expect(await page.locator(".timeline-lanes li").count()).toBe(3);
+  expect(await page.locator(".timeline-events li").count()).toBe(3);
   await expectResultsInWindow(page);
 });
 

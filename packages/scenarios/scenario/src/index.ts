@@ -35,6 +35,7 @@ export { type Fidelity, type FidelityRow, verifyFidelity } from "./fidelity/veri
 export { findPosition } from "./intervals.ts";
 export { MACHINE_SATURATION } from "./limits.ts";
 export { defineScenario, loadScenario, type PlayedScenario } from "./loading/parse-scenario.ts";
+export { abandonedBranches } from "./recording/abandoned-branches.ts";
 export { type Acknowledgement, indexOf } from "./recording/acknowledged-writes.ts";
 export { measureLinks } from "./run/measure-links.ts";
 export type { LiveRegion, Progress, RunStep } from "./run/progress.ts";

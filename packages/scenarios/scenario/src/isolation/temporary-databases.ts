@@ -223,6 +223,7 @@ function creationFailure(cause: unknown): KvorumError {
 }
 
 /** Undefined for a user's database. */
-function leaseDatabaseOf(database: string): string | undefined {
+/** The database with the lease of a temporary one; undefined for any other. */
+export function leaseDatabaseOf(database: string): string | undefined {
   return TEMPORARY_NAME.exec(database)?.[1];
 }

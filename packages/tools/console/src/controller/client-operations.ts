@@ -1,21 +1,23 @@
-// Runs the operations of the page's two clients, and reports each outcome with its path and what a stale read missed.
-import { assert, parseRegion } from "@kvorum/base";
+// Runs the operations of the page's two clients. Each reports its outcome at once; its path, and the strong read that shows
+// whether it was stale, follow as events.
+import { assert, KvorumError, parseRegion } from "@kvorum/base";
 import type { Cluster, ClusterKv } from "@kvorum/cluster";
-import type { Acknowledgement } from "@kvorum/scenario";
-import type { KvCommitResult, KvEntryMaybe } from "@kvorum/sdk";
-import type { ActionOutcome, Event, Leg, Missed } from "../protocol/update.ts";
-import type { UserAction } from "../protocol/user-action.ts";
+import { type Acknowledgement, indexOf } from "@kvorum/scenario";
+import type { KvCommitResult } from "@kvorum/sdk";
+import type { KeyVersion } from "../protocol/key-version.ts";
+import type { ActionEnd, ActionOutcome, Event, Leg } from "../protocol/update.ts";
+import type { Reader, UserAction } from "../protocol/user-action.ts";
 import type { Clients } from "./clients.ts";
 import type { Latencies } from "./latencies.ts";
-import { OPERATION_MS_MAX } from "./limits.ts";
-import { keyFromText, textOfValue, valueFromText } from "./typed-text.ts";
+import { OPERATION_MS_MAX, READER_OPEN_MS_MAX } from "./limits.ts";
+import { responsesWithin } from "./responses-within.ts";
+import { keyFromText, keyIdFromText, textOfValue, valueFromText, versionOfEntry } from "./typed-text.ts";
 import { legsOfWrite, traceWrite } from "./write-path.ts";
 import type { WriteTracer } from "./write-tracer.ts";
 
 export type ClientAction = Extract<UserAction, { readonly client: unknown }>;
 type WriteAct = Extract<ClientAction, { readonly kind: "set" | "delete" | "enqueue" }>;
 type ReadAct = Extract<ClientAction, { readonly kind: "get" }>;
-type ListenAct = Extract<ClientAction, { readonly kind: "listen" }>;
 
 export interface ClientOperationsOptions {
   readonly cluster: Cluster;
@@ -27,12 +29,6 @@ export interface ClientOperationsOptions {
   readonly onEvent: (event: Event) => void;
 }
 
-/** An outcome, and when the client received it. */
-export interface EndedAction {
-  readonly atMs: number;
-  readonly outcome: ActionOutcome;
-}
-
 export class ClientOperations {
   readonly #options: ClientOperationsOptions;
 
@@ -40,102 +36,119 @@ export class ClientOperations {
     this.#options = options;
   }
 
-  /** @throws KvorumError — as the client's call does */
-  perform(id: number, act: ClientAction): Promise<EndedAction> {
+  /** @throws KvorumError — the client cannot be opened */
+  async perform(id: number, act: ClientAction): Promise<ActionEnd> {
+    const { clock } = this.#options.cluster;
+    if (act.kind === "set" && act.reader !== undefined) {
+      // A reader that connected only after the write would give the write time to reach it.
+      await responsesWithin([this.#use(act.reader, async () => {})], { clock, waitMs: READER_OPEN_MS_MAX });
+    }
+    return await this.#use(act, async (kv) => {
+      const fromMs = this.#nowMs;
+      return await this.#call(id, act, kv).catch((error) => endOf(failedOutcome(error), { fromMs, toMs: this.#nowMs }));
+    });
+  }
+
+  async #call(id: number, act: ClientAction, kv: ClusterKv): Promise<ActionEnd> {
     switch (act.kind) {
       case "get":
-        return this.#read(act);
+        return await this.#read(id, act, kv);
       case "listen":
-        return this.#listen(id, act);
+        return await this.#listen(id, kv);
       default:
-        return this.#write(id, act);
+        return await this.#write(id, act, kv);
     }
   }
 
-  async #write(id: number, act: WriteAct): Promise<EndedAction> {
-    const { cluster, traces, latencies, originAtMs } = this.#options;
-    const { clock } = cluster;
-    const write = await this.#use(act, async (kv): Promise<Acknowledgement> => {
-      const sentAtMs = clock.nowMs();
-      const { versionstamp, datacentersDurable } = await commit(kv, act);
-      const region = parseRegion(act.region);
-      return { versionstamp, datacentersDurable, clientId: kv.clientId, region, sentAtMs, ackedAtMs: clock.nowMs() };
-    });
-    latencies.note(act.region, "write", write.ackedAtMs - write.sentAtMs);
+  async #write(id: number, act: WriteAct, kv: ClusterKv): Promise<ActionEnd> {
+    const { cluster, traces, latencies, originAtMs, onEvent } = this.#options;
+    const sentAtMs = cluster.clock.nowMs();
+    const { versionstamp, datacentersDurable } = await commit(kv, act);
+    const write: Acknowledgement = {
+      versionstamp,
+      datacentersDurable,
+      clientId: kv.clientId,
+      region: parseRegion(act.region),
+      sentAtMs,
+      ackedAtMs: cluster.clock.nowMs(),
+    };
+    latencies.note(act.region, "write", write.ackedAtMs - sentAtMs);
     traces.follow(id, write);
-    const { versionstamp, datacentersDurable } = write;
-    const legs = legsOfWrite(write, await traceWrite(cluster, write), originAtMs);
-    return {
-      atMs: write.ackedAtMs - originAtMs,
-      outcome: { kind: "written", versionstamp, datacentersDurable, legs },
-    };
+    void traceWrite(cluster, write).then((steps) =>
+      onEvent({ kind: "path", id, atMs: this.#nowMs, legs: legsOfWrite(write, steps, originAtMs) }),
+    );
+    const version: KeyVersion =
+      act.kind === "delete"
+        ? { value: null, versionstamp: null, position: versionstamp }
+        : { value: textOfValue(valueFromText(act.value)), versionstamp, position: versionstamp };
+    const keyId = act.kind === "enqueue" ? null : keyIdFromText(act.key);
+    const span = { fromMs: sentAtMs - originAtMs, toMs: write.ackedAtMs - originAtMs };
+    return endOf({ kind: "written", keyId, version, datacentersDurable }, span);
   }
 
-  async #read(act: ReadAct): Promise<EndedAction> {
-    const { cluster, latencies, originAtMs } = this.#options;
-    const { clock } = cluster;
-    const { entry, sentAtMs, answeredAtMs } = await this.#use(act, async (kv) => {
-      const sentAtMs = clock.nowMs();
-      const entry = await kv.get(keyFromText(act.key), { consistency: act.consistency });
-      return { entry, sentAtMs, answeredAtMs: clock.nowMs() };
-    });
+  async #read(id: number, act: ReadAct, kv: ClusterKv): Promise<ActionEnd> {
+    const { latencies, onEvent } = this.#options;
+    const fromMs = this.#nowMs;
+    const entry = await kv.get(keyFromText(act.key), { consistency: act.consistency });
+    const toMs = this.#nowMs;
     const { datacenter, region, ageMs, strong: isStrong } = entry.provenance;
-    latencies.note(act.region, isStrong ? "strong_read" : "eventual_read", answeredAtMs - sentAtMs);
-    const missed = isStrong ? null : await this.#missedBy(act, entry, answeredAtMs);
-    const moments = { fromMs: sentAtMs - originAtMs, toMs: answeredAtMs - originAtMs };
-    return {
-      atMs: moments.toMs,
-      outcome: {
-        kind: "read",
-        value: entry.versionstamp === null ? null : textOfValue(entry.value),
-        versionstamp: entry.versionstamp,
-        datacenter,
-        region,
-        ageMs,
-        isStrong,
-        missed,
-        legs: legsOfRead({ client: act.region, datacenter, ...moments }),
-      },
-    };
-  }
-
-  /**
-   * The version that this read missed: what a strong read returns right afterwards, if it was committed before the
-   * response. Also null if unknown: there is no leader, or the write's trace has been evicted.
-   */
-  async #missedBy({ key }: ReadAct, seen: KvEntryMaybe<unknown>, answeredAtMs: number): Promise<Missed | null> {
-    const { cluster, clients } = this.#options;
-    const { primaryRegion } = await cluster.status();
-    const observer = { name: "observer", region: primaryRegion, timeoutMs: OPERATION_MS_MAX };
-    const newest = await clients
-      .use(observer, (kv) => kv.get(keyFromText(key), { consistency: "strong" }))
-      .catch(() => null);
-    if (newest === null || newest.versionstamp === null || newest.versionstamp === seen.versionstamp) {
-      return null;
+    latencies.note(act.region, `${act.consistency}_read`, toMs - fromMs);
+    onEvent({ kind: "path", id, atMs: toMs, legs: legsOfRead({ client: act.region, datacenter, fromMs, toMs }) });
+    if (!isStrong) {
+      // Without a leader the read stays unverified.
+      void this.#verify(id, act).catch(() => {});
     }
-    const { versionstamp, value } = newest;
-    const traces = await traceWrite(cluster, { versionstamp });
-    const committedAtMs = traces.find((trace) => trace.committedAtMs !== null)?.committedAtMs ?? null;
-    return committedAtMs === null || committedAtMs >= answeredAtMs
-      ? null
-      : { value: textOfValue(value), versionstamp, committedBeforeMs: answeredAtMs - committedAtMs };
+    const keyId = keyIdFromText(act.key);
+    return endOf(
+      { kind: "read", keyId, ...versionOfEntry(entry), datacenter, region, ageMs, isStrong },
+      { fromMs, toMs },
+    );
   }
 
   /** Ends when the client closes. */
-  async #listen(id: number, act: ListenAct): Promise<EndedAction> {
-    const { cluster, originAtMs, onEvent } = this.#options;
-    const nowMs = (): number => cluster.clock.nowMs() - originAtMs;
-    await this.#use(act, (kv) =>
-      kv.listenQueue((message) => {
-        onEvent({ kind: "delivered", id, atMs: nowMs(), value: textOfValue(message) });
-      }),
-    );
-    return { atMs: nowMs(), outcome: { kind: "done" } };
+  async #listen(id: number, kv: ClusterKv): Promise<ActionEnd> {
+    const fromMs = this.#nowMs;
+    await kv.listenQueue((message) => {
+      this.#options.onEvent({ kind: "delivered", id, atMs: this.#nowMs, value: textOfValue(message) });
+    });
+    return endOf({ kind: "done" }, { fromMs, toMs: this.#nowMs });
   }
 
-  async #use<T>({ client, region }: ClientAction, work: (kv: ClusterKv) => Promise<T>): Promise<T> {
-    return await this.#options.clients.use({ name: `client ${client}`, region, timeoutMs: OPERATION_MS_MAX }, work);
+  async #verify(id: number, { key }: ReadAct): Promise<void> {
+    const { cluster, clients, originAtMs, onEvent } = this.#options;
+    const { primaryRegion } = await cluster.status();
+    const observer = { name: `verifier in ${primaryRegion}`, region: primaryRegion, timeoutMs: OPERATION_MS_MAX };
+    const entry = await clients.use(observer, (kv) => kv.get(keyFromText(key), { consistency: "strong" }));
+    // Only the leader is asked: another node may have a lost entry at that index.
+    const leader = cluster.nodes.find(({ datacenter }) => datacenter === entry.provenance.datacenter);
+    const steps = await leader?.traceEntries(entry.versionstamp === null ? [] : [indexOf(entry.versionstamp)]);
+    const committedAtMs = steps?.traces[0]?.committedAtMs ?? null;
+    const latest = {
+      ...versionOfEntry(entry),
+      committedAtMs: committedAtMs === null ? null : committedAtMs - originAtMs,
+    };
+    onEvent({ kind: "verified", id, atMs: this.#nowMs, latest });
   }
+
+  #use<T>({ client, region }: Omit<Reader, "consistency">, work: (kv: ClusterKv) => Promise<T>): Promise<T> {
+    return this.#options.clients.use({ name: `client ${client}`, region, timeoutMs: OPERATION_MS_MAX }, work);
+  }
+
+  get #nowMs(): number {
+    return this.#options.cluster.clock.nowMs() - this.#options.originAtMs;
+  }
+}
+
+export function endOf(
+  outcome: ActionOutcome,
+  { fromMs, toMs }: Readonly<Record<"fromMs" | "toMs", number>>,
+): ActionEnd {
+  return { atMs: toMs, tookMs: toMs - fromMs, outcome };
+}
+
+export function failedOutcome(error: unknown): ActionOutcome {
+  const { code, message } = KvorumError.from(error);
+  return { kind: "failed", code, message };
 }
 
 async function commit(kv: ClusterKv, act: WriteAct): Promise<KvCommitResult> {

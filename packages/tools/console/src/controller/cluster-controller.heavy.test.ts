@@ -68,24 +68,41 @@ const get = (region: string, consistency: "strong" | "eventual"): UserAction => 
   consistency,
 });
 
-test("stale read: reports the missed write, and how much earlier it was committed", async () => {
-  const { outcomeOf } = await onStage();
+test("eventual read: the leader's version follows it, with its commit time", async () => {
+  const { outcomeOf, until, events } = await onStage();
   await outcomeOf(set("one"));
   const written = await outcomeOf(set("two"));
-  const read = await outcomeOf(get(SINGAPORE, "eventual"));
-  expect(read).toMatchObject({ kind: "read", region: SINGAPORE, isStrong: false, missed: { value: "two" } });
-  expect(written.kind === "written" && read.kind === "read" && read.missed?.versionstamp).toBe(
-    written.kind === "written" && written.versionstamp,
-  );
-  expect(read.kind === "read" && read.missed?.committedBeforeMs).toBeGreaterThan(0);
+  expect(await outcomeOf(get(SINGAPORE, "eventual"))).toMatchObject({ region: SINGAPORE, isStrong: false });
+  const verified = await until(() => events().find((event) => event.kind === "verified"));
+  expect(written).toMatchObject({ version: { value: "two", versionstamp: verified.latest.versionstamp } });
+  expect(verified.latest.committedAtMs).toBeLessThan(verified.atMs);
+});
+
+test("write with a reader: the read starts at the acknowledgement, although its client had to be opened", async () => {
+  const { controller, until, events } = await onStage();
+  const reader = { client: "b", region: SINGAPORE, consistency: "eventual" } as const;
+  controller.act({ kind: "set", client: "a", region: VIRGINIA, key: "cart", value: "one", reader });
+  const ends = () => events().filter((event) => event.kind === "ended");
+  const read = await until(() => ends()[1]);
+  expect(read.outcome).toMatchObject({ kind: "read", value: null });
+  expect(read.atMs - read.tookMs).toBeCloseTo(ends()[0]?.atMs ?? 0);
+});
+
+test("write: a number that would be rounded is refused, and its neighbour is saved", async () => {
+  const { outcomeOf } = await onStage();
+  expect(await outcomeOf(set("12345678901234567890"))).toMatchObject({
+    code: "invalid_argument",
+    message: expect.stringContaining("cannot be represented exactly"),
+  });
+  expect(await outcomeOf(set("1234567890123456"))).toMatchObject({ version: { value: "1234567890123456" } });
 });
 
 test("strong read: crosses the WAN, and its legs add up to the client's latency", async () => {
-  const { outcomeOf } = await onStage();
+  const { outcomeOf, events } = await onStage();
   await outcomeOf(set("one"));
   const read = await outcomeOf(get(SINGAPORE, "strong"));
-  expect(read).toMatchObject({ kind: "read", value: "one", region: VIRGINIA, isStrong: true, missed: null });
-  const legs = read.kind === "read" ? read.legs : [];
+  expect(read).toMatchObject({ kind: "read", value: "one", region: VIRGINIA, isStrong: true });
+  const legs = events().findLast((event) => event.kind === "path")?.legs ?? [];
   expect(legs.map(({ from, to }) => [from, to])).toEqual([
     [SINGAPORE, expect.stringContaining(VIRGINIA)],
     [expect.stringContaining(VIRGINIA), SINGAPORE],
@@ -95,8 +112,9 @@ test("strong read: crosses the WAN, and its legs add up to the client's latency"
 
 test("write: its legs include a second datacenter, and its trace continues until all replicas have it", async () => {
   const { outcomeOf, until, events } = await onStage();
-  const written = await outcomeOf(set("one"));
-  expect(written.kind === "written" && written.legs.map(({ what }) => what)).toEqual([
+  await outcomeOf(set("one"));
+  const { legs } = await until(() => events().find((event) => event.kind === "path"));
+  expect(legs.map(({ what }) => what)).toEqual([
     "to the leader",
     "to a second disk",
     "it is durable there",
@@ -111,7 +129,10 @@ test("watched key: every region shows its own value, first the old one and then 
   const { outcomeOf, until, scene } = await onStage();
   await outcomeOf({ kind: "watch", key: "cart" });
   await outcomeOf(set("one"));
-  const valueIn = (region: string) => scene()?.watched?.values.find((one) => one.region === region)?.value;
+  const valueIn = (region: string) => {
+    const version = scene()?.watched?.values.find((one) => one.region === region)?.version;
+    return typeof version === "object" ? version.value : version;
+  };
   await until(() => (valueIn(SINGAPORE) === "one" ? true : undefined));
   await outcomeOf(set("two"));
   await until(() => (valueIn(VIRGINIA) === "two" ? true : undefined));
@@ -150,6 +171,14 @@ test("forced failover: the page receives the new leader, the lost writes and the
   await inflict({ kind: "restart", datacenters: voters, stopFirst: false });
   const kept = await until(() => events().find((event) => event.kind === "branch_kept"));
   expect(kept).toMatchObject({ datacenter: expect.stringContaining(VIRGINIA) });
+  // The entry that took the lost write's index is not traced in its name.
+  const lostWrite = events().findLast((event) => event.kind === "acted" && event.act.kind === "set");
+  const traces = events()
+    .filter((event) => event.kind === "trace")
+    .filter(({ id }) => lostWrite?.kind === "acted" && id === lostWrite.id);
+  expect(traces.flatMap(({ spaceTime }) => spaceTime.steps).filter(({ place }) => !place.includes(VIRGINIA))).toEqual(
+    [],
+  );
 });
 
 test("queue: a listening client receives another client's message", async () => {

@@ -5,54 +5,23 @@ import type { Cluster, ClusterStatus, FaultEffect } from "@kvorum/cluster";
 import { loadScenario, runScenario } from "@kvorum/scenario";
 import type { TemporaryDatabases } from "@kvorum/scenario/isolation";
 import type { Scene } from "../protocol/scene.ts";
-import type { ActionOutcome, Event, Update } from "../protocol/update.ts";
+import type { ActionEnd, ActionOutcome, Event, Update } from "../protocol/update.ts";
 import type { TimedAction, UserAction } from "../protocol/user-action.ts";
-import { ClientOperations, type EndedAction } from "./client-operations.ts";
+import { Branches } from "./branches.ts";
+import { ClientOperations, endOf, failedOutcome } from "./client-operations.ts";
 import { Clients } from "./clients.ts";
 import { eventsBetween } from "./conditions.ts";
 import { Latencies } from "./latencies.ts";
 import { runLightTraffic } from "./light-traffic.ts";
-import { LOST_SHOWN_MAX, POLL_MS_LIVE, POLL_MS_SIM, SAMPLE_MS, TRACE_MS_MAX } from "./limits.ts";
+import { LOST_SHOWN_MAX, POLL_MS_LIVE, POLL_MS_SIM, SAMPLE_MS } from "./limits.ts";
 import { LiveFlows } from "./live-flows.ts";
 import { RegionLags } from "./region-lags.ts";
-import { responsesWithin } from "./responses-within.ts";
 import { ScenarioManager, type ScenarioRunner } from "./scenario-manager.ts";
 import { sceneOf } from "./scene-of.ts";
 import { StartingNodes } from "./starting-nodes.ts";
 import { WatchedKey } from "./watched-key.ts";
 import { WriteTracer } from "./write-tracer.ts";
 
-/** Reports each copy of a quarantined branch, which a datacenter creates when it returns after a forced failover. */
-class Branches {
-  readonly #cluster: Cluster;
-  readonly #onEvent: (event: Event) => void;
-  readonly #published = new Set<string>();
-
-  constructor(cluster: Cluster, onEvent: (event: Event) => void) {
-    this.#cluster = cluster;
-    this.#onEvent = onEvent;
-  }
-
-  /** Only a later epoch can have created a branch. Never rejects. */
-  async poll({ epoch, atMs }: Scene): Promise<void> {
-    if (epoch <= FIRST_EPOCH) {
-      return;
-    }
-    const { nodes, clock } = this.#cluster;
-    const asked = nodes.map(async (node) => ({ datacenter: node.datacenter, branches: await node.listBranches() }));
-    for (const { datacenter, branches } of await responsesWithin(asked, { clock, waitMs: TRACE_MS_MAX })) {
-      for (const { id: branch, firstIndex, lastIndex } of branches) {
-        const copy = `${datacenter} ${branch}`;
-        if (!this.#published.has(copy)) {
-          this.#published.add(copy);
-          this.#onEvent({ kind: "branch_kept", atMs, datacenter, branch, entries: lastIndex - firstIndex + 1 });
-        }
-      }
-    }
-  }
-}
-
-const FIRST_EPOCH = 0;
 const WRITING_ACTIONS: readonly UserAction["kind"][] = ["set", "delete", "enqueue", "traffic"];
 
 export interface ClusterControllerOptions {
@@ -74,7 +43,6 @@ export class ClusterController {
   readonly #clients: Clients;
   readonly #operations: ClientOperations;
   readonly #traces: WriteTracer;
-  readonly #watched: WatchedKey;
   readonly #branches: Branches;
   readonly #latencies = new Latencies();
   readonly #startingNodes = new StartingNodes();
@@ -83,6 +51,7 @@ export class ClusterController {
   readonly #lags: RegionLags;
   /** Stops the light traffic. */
   #traffic = new AbortController();
+  #watched: WatchedKey | null = null;
   #scene: Scene | null = null;
   #sampledAtMs = Number.NEGATIVE_INFINITY;
   #lastId = 0;
@@ -104,7 +73,6 @@ export class ClusterController {
     });
     this.#branches = new Branches(cluster, shared.onEvent);
     this.#lags = new RegionLags(cluster);
-    this.#watched = new WatchedKey(cluster, this.#clients);
     this.scenarios = new ScenarioManager(
       isolation?.scenarios ?? {
         load: (text) => ({ scenario: loadScenario(text, "scenario"), notes: [] }),
@@ -156,77 +124,79 @@ export class ClusterController {
   repeat(done: TimedAction): void {
     this.#lastId = Math.max(this.#lastId, done.id);
     this.#tell({ kind: "acted", ...done });
-    void this.#executeSteps(done);
+    void this.#execute(done);
   }
 
-  async #executeSteps({ id, act }: TimedAction): Promise<void> {
-    const ended = await this.#perform(id, act).catch((error): EndedAction => {
-      const { code, message } = KvorumError.from(error);
-      return { atMs: this.nowMs, outcome: { kind: "failed", code, message } };
-    });
-    this.#tell({ kind: "ended", id, ...ended });
+  async #execute({ id, atMs, act }: TimedAction): Promise<void> {
+    const result = await this.#perform(id, act).catch(failedOutcome);
+    const end = "outcome" in result ? result : endOf(result, { fromMs: atMs, toMs: this.nowMs });
+    this.#tell({ kind: "ended", id, ...end });
+    if (act.kind === "set" && act.reader !== undefined && end.outcome.kind === "written") {
+      const read = { kind: "get", key: act.key, ...act.reader } as const;
+      this.repeat({ id: this.#lastId + 1, atMs: this.nowMs, act: read, isAutomatic: true });
+    }
   }
 
-  async #perform(id: number, act: UserAction): Promise<EndedAction> {
+  /** A client's operation measures its own time. */
+  async #perform(id: number, act: UserAction): Promise<ActionOutcome | ActionEnd> {
     if (this.#databases !== undefined && WRITING_ACTIONS.includes(act.kind)) {
       await this.#databases.acquire();
     }
     if (this.#isClosed) {
       throw new KvorumError("closed", "the console has stopped");
     }
+    const parts = { cluster: this.#cluster, clients: this.#clients };
     switch (act.kind) {
       case "watch":
-        this.#watched.key = act.key;
-        return this.#endNow({ kind: "done" });
+        this.#watched = act.key === null ? null : new WatchedKey({ ...parts, key: act.key });
+        return { kind: "done" };
       case "fault":
-        return this.#endNow(outcomeOf(await this.#cluster.inflict(act.action)));
+        return outcomeOf(await this.#cluster.inflict(act.action));
       case "traffic":
         this.#traffic.abort();
         this.#traffic = new AbortController();
-        await runLightTraffic(
-          { cluster: this.#cluster, clients: this.#clients, latencies: this.#latencies },
-          this.#traffic.signal,
-        );
-        return this.#endNow({ kind: "done" });
+        await runLightTraffic({ ...parts, latencies: this.#latencies }, this.#traffic.signal);
+        return { kind: "done" };
       case "run":
         this.#traffic.abort();
-        return this.#endNow(await this.scenarios.perform(act.scenario));
+        return await this.scenarios.perform(act.scenario);
       case "stop_run":
         this.scenarios.stop();
-        return this.#endNow({ kind: "done" });
+        return { kind: "done" };
       default:
         return await this.#operations.perform(id, act);
     }
   }
 
-  #endNow(outcome: ActionOutcome): EndedAction {
-    return { atMs: this.nowMs, outcome };
-  }
-
   async #poll(): Promise<void> {
     const { topology } = this.#cluster;
-    const [watched, status, links, slowDisks] = await Promise.all([
-      // A scenario ends only after all reads have stopped.
-      this.scenarios.run?.step === "rest" ? this.#watched.latest : this.#watched.poll(),
+    // A scenario ends only after all reads have stopped.
+    if (this.scenarios.run?.step !== "rest") {
+      await this.#watched?.poll(this.#scene?.primaryRegion ?? topology.primaryRegion, this.nowMs);
+    }
+    // After the reads, so that the status knows of every epoch that they have seen.
+    const [status, { active: links, enabled }, slowDisks] = await Promise.all([
       this.#cluster.status(),
       this.#cluster.links(),
       this.#cluster.slowDisks(),
     ]);
     const atMs = this.nowMs;
     const run = this.scenarios.run;
+    const watched = this.#watched?.results ?? null;
     const starting = this.#startingNodes.update(status, atMs);
     const lagMsOf = (region: string): number | null => this.#lags.lagMsOf(region, status);
-    const scene = sceneOf({ atMs, topology, status, starting, links: links.active, slowDisks, watched, run, lagMsOf });
+    const lost = this.#branches.updateLost(status);
+    const scene = sceneOf({ atMs, topology, status, starting, links, slowDisks, lost, watched, run, lagMsOf });
     const events = eventsBetween(this.#scene, scene);
     this.#scene = scene;
-    const flows = this.#liveFlows?.poll({ atMs, status }, links) ?? [];
+    const flows = this.#liveFlows?.poll({ atMs, status }, { active: links, enabled }) ?? [];
     this.#onUpdates([
       ...events.map((event) => ({ kind: "event", event }) as const),
       { kind: "scene", scene },
       ...(flows.length > 0 ? [{ kind: "flows", flows } as const] : []),
     ]);
     this.#sample(scene, status);
-    this.#traces.poll(status);
+    this.#traces.poll(status, lost);
     await this.#branches.poll(scene);
   }
 

@@ -1,20 +1,34 @@
 // Parses and formats the keys and values of the page's two clients.
-import type { KvKey } from "@kvorum/sdk";
+import { bytesToHex } from "@kvorum/base";
+import { encodeKey, type Key } from "@kvorum/keyspace";
+import type { KvEntryMaybe } from "@kvorum/sdk";
+import { findJson } from "@kvorum/sdk/typed-json";
+import type { KeyVersion } from "../protocol/key-version.ts";
 import { SHOWN_CHARACTERS_MAX } from "./limits.ts";
 
 /** A JSON array is parsed as key parts; any other text is a key with one string part. */
-export function keyFromText(text: string): KvKey {
+export function keyFromText(text: string): Key {
   const typed = valueFromText(text);
   return Array.isArray(typed) ? typed : [text];
 }
 
-/** Parses JSON, falling back to the raw text. */
+/** @throws KvorumError invalid_argument, TypeError — not a valid key */
+export function keyIdFromText(text: string): string {
+  return bytesToHex(encodeKey(keyFromText(text)));
+}
+
+/** JSON, or else the text itself: a word needs no quotes. @throws KvorumError invalid_argument — JSON that would be rounded */
 export function valueFromText(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text; // a word needs no quotes
-  }
+  const json = findJson(text);
+  return json === undefined ? text : json;
+}
+
+export function versionOfEntry({ value, versionstamp, provenance }: KvEntryMaybe<unknown>): KeyVersion {
+  return {
+    value: versionstamp === null ? null : textOfValue(value),
+    versionstamp,
+    position: versionstamp ?? provenance.versionstamp,
+  };
 }
 
 /** A string as is, other values as JSON, or in JavaScript notation if JSON cannot represent them. */

@@ -1,85 +1,71 @@
-// Polls one key with an eventual read in every region.
+// Polls one key with an eventual read in every region, and with a strong read in the primary one.
 import type { Cluster } from "@kvorum/cluster";
 import type { KvEntryMaybe } from "@kvorum/sdk";
-import type { RegionValue, Scene } from "../protocol/scene.ts";
+import type { KeyVersion } from "../protocol/key-version.ts";
+import type { RegionValue, Watched } from "../protocol/scene.ts";
 import type { Clients } from "./clients.ts";
 import { VALUE_MS_MAX, VALUES_WAIT_MS } from "./limits.ts";
 import { responsesWithin } from "./responses-within.ts";
-import { keyFromText, textOfValue } from "./typed-text.ts";
+import { keyFromText, keyIdFromText, versionOfEntry } from "./typed-text.ts";
 
-/** A region's last response, and the read in flight. */
-interface RegionReader {
-  readonly region: string;
-  value: RegionValue;
-  underWay: Promise<void> | null;
+export interface WatchedKeyOptions {
+  readonly cluster: Pick<Cluster, "clock" | "topology">;
+  readonly clients: Clients;
+  /** As the user typed it. */
+  readonly key: string;
 }
 
 export class WatchedKey {
-  readonly #cluster: Pick<Cluster, "clock">;
-  readonly #clients: Clients;
-  readonly #readers: readonly RegionReader[];
-  #key: string | null = null;
+  readonly #options: WatchedKeyOptions;
+  readonly #keyId: string;
+  readonly #versions: Map<string, RegionValue["version"]>;
+  /** By consistency and region. */
+  readonly #inFlight = new Map<string, Promise<void>>();
+  #latest: KeyVersion | null = null;
+  #askedAtMs = 0;
 
-  constructor(cluster: Pick<Cluster, "clock" | "topology">, clients: Clients) {
-    this.#cluster = cluster;
-    this.#clients = clients;
-    this.#readers = cluster.topology.regions.map(({ region }) => ({
-      region,
-      value: unknownAt(region),
-      underWay: null,
-    }));
+  /** @throws KvorumError invalid_argument, TypeError — not a valid key */
+  constructor(options: WatchedKeyOptions) {
+    this.#options = options;
+    this.#keyId = keyIdFromText(options.key);
+    this.#versions = new Map(options.cluster.topology.regions.map(({ region }) => [region, "pending"]));
   }
 
-  /** Sets the watched key, as the user typed it; null: none. */
-  set key(key: string | null) {
-    this.#key = key;
-    for (const reader of this.#readers) {
-      reader.value = unknownAt(reader.region);
-    }
-  }
-
-  /** Reads in every region that has no read in flight. Never rejects. */
-  async poll(): Promise<Scene["watched"]> {
-    const key = this.#key;
-    if (key === null) {
-      return null;
-    }
-    const asked = this.#readers.map((reader) => {
-      reader.underWay ??= this.#ask(reader, key).finally(() => {
-        reader.underWay = null;
-      });
-      return reader.underWay;
+  /** Starts each read that is not in flight, and waits briefly for the responses. Never rejects. */
+  async poll(primaryRegion: string, atMs: number): Promise<void> {
+    this.#askedAtMs = atMs;
+    const eventual = [...this.#versions.keys()].map((region) =>
+      this.#read(region, "eventual", (entry) => {
+        // A client whose region is down is served by another region, so its result does not count.
+        this.#versions.set(region, entry?.provenance.region === region ? versionOfEntry(entry) : "silent");
+      }),
+    );
+    const strong = this.#read(primaryRegion, "strong", (entry) => {
+      this.#latest = entry && versionOfEntry(entry);
     });
-    await responsesWithin(asked, { clock: this.#cluster.clock, waitMs: VALUES_WAIT_MS });
-    return this.latest;
+    await responsesWithin([...eventual, strong], { clock: this.#options.cluster.clock, waitMs: VALUES_WAIT_MS });
   }
 
-  /** The last results, without a new read. */
-  get latest(): Scene["watched"] {
-    return this.#key === null ? null : { key: this.#key, values: this.#readers.map(({ value }) => value) };
+  get results(): Watched {
+    const values = [...this.#versions].map(([region, version]) => ({ region, version }));
+    return { key: this.#options.key, keyId: this.#keyId, askedAtMs: this.#askedAtMs, values, latest: this.#latest };
   }
 
-  /** Never rejects: a failure marks the region as silent. */
-  async #ask(reader: RegionReader, key: string): Promise<void> {
-    const wanted = { name: `eye in ${reader.region}`, region: reader.region, timeoutMs: VALUE_MS_MAX };
-    const found = await this.#clients
-      .use(wanted, (kv) => kv.get(keyFromText(key), { consistency: "eventual" }))
-      .catch(() => null);
-    if (this.#key === key) {
-      reader.value = valueAt(reader.region, found);
-    }
+  /** @param onEntry gets null if the read fails */
+  #read(
+    region: string,
+    consistency: "eventual" | "strong",
+    onEntry: (entry: KvEntryMaybe<unknown> | null) => void,
+  ): Promise<void> {
+    const { clients, key } = this.#options;
+    const name = `${consistency} observer in ${region}`;
+    const read =
+      this.#inFlight.get(name) ??
+      clients
+        .use({ name, region, timeoutMs: VALUE_MS_MAX }, (kv) => kv.get(keyFromText(key), { consistency }))
+        .then(onEntry, () => onEntry(null))
+        .finally(() => this.#inFlight.delete(name));
+    this.#inFlight.set(name, read);
+    return read;
   }
-}
-
-/** A client whose region is down is served by another region, so its result does not count. */
-function valueAt(region: string, found: KvEntryMaybe<unknown> | null): RegionValue {
-  if (found === null || found.provenance.region !== region) {
-    return { ...unknownAt(region), isSilent: true };
-  }
-  const { value, versionstamp } = found;
-  return { region, value: versionstamp === null ? null : textOfValue(value), versionstamp, isSilent: false };
-}
-
-function unknownAt(region: string): RegionValue {
-  return { region, value: null, versionstamp: null, isSilent: false };
 }

@@ -8,11 +8,18 @@ import { responsesWithin } from "./responses-within.ts";
 /** Collects the write's traces from the datacenters that respond. Never rejects. */
 export async function traceWrite(
   { nodes, clock }: Pick<Cluster, "nodes" | "clock">,
-  { versionstamp }: Pick<Acknowledgement, "versionstamp">,
+  { versionstamp, sentAtMs }: Acknowledgement,
 ): Promise<readonly PlaceTrace[]> {
   const index = indexOf(versionstamp);
-  const asked = nodes.map((node) => node.traceEntries([index]));
-  return tracesOf(await responsesWithin(asked, { clock, waitMs: TRACE_MS_MAX }), index);
+  const asked = nodes.map(async (node) => {
+    const traces = tracesOf([await node.traceEntries([index])], index);
+    // An earlier trace is that of an entry which this one has replaced in a failover.
+    const sinceMs = sentAtMs - (node.findClock?.()?.errorMs ?? 0);
+    return traces.filter(
+      (trace) => (trace.appendedAtMs ?? trace.receivedAtMs ?? trace.flushedAtMs ?? sinceMs) >= sinceMs,
+    );
+  });
+  return (await responsesWithin(asked, { clock, waitMs: TRACE_MS_MAX })).flat();
 }
 
 /** Times are relative to `originMs`. Empty if the leader no longer has the write's trace. */

@@ -1,6 +1,7 @@
 // Publishes a write's trace once all replicas have applied it. If a region lags, a partial trace is published first.
 import type { Cluster, ClusterStatus } from "@kvorum/cluster";
 import { type Acknowledgement, indexOf, spaceTimeOf } from "@kvorum/scenario";
+import { isLost, type LostRange } from "../protocol/key-version.ts";
 import type { Event } from "../protocol/update.ts";
 import { PARTIAL_TRACE_AFTER_MS, TRACED_WRITES_MAX } from "./limits.ts";
 import { traceWrite } from "./write-path.ts";
@@ -32,7 +33,9 @@ export class WriteTracer {
   }
 
   /** Publishes the traces that the nodes' status shows to be complete. */
-  poll(status: ClusterStatus): void {
+  poll(status: ClusterStatus, lost: readonly LostRange[]): void {
+    // Another entry takes the index of a lost write.
+    this.#followed = this.#followed.filter(({ write }) => !isLost(write.versionstamp, lost));
     const nowMs = this.#options.cluster.clock.nowMs();
     const arrived = this.#followed.filter(({ write }) => isEverywhere(write, status));
     const late = this.#followed.filter(

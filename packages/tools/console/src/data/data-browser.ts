@@ -12,7 +12,7 @@ import {
   versionstampToHex,
 } from "@kvorum/keyspace";
 import {
-  type DatabaseInfo,
+  EPHEMERAL_DATABASE_PREFIX,
   type KvEntry,
   type Mutation,
   type Operation,
@@ -20,11 +20,13 @@ import {
   validateOperation,
 } from "@kvorum/kv";
 import { addressesOf, inspectQueue, type LiveCluster } from "@kvorum/launchers";
+import { leaseDatabaseOf } from "@kvorum/scenario/isolation";
 import { openSubmitter, type Submitter, v8Serializer } from "@kvorum/sdk";
 import { parseKeyText, parseValueText } from "@kvorum/sdk/value-text";
 import {
   type ApiInput,
   type DataApi,
+  type DatabaseSummary,
   type EntryDetails,
   type EntryPage,
   type EntryVersion,
@@ -33,6 +35,7 @@ import {
   UNDECODABLE,
   type WriteResult,
 } from "../protocol/api.ts";
+import type { KeyVersion } from "../protocol/key-version.ts";
 import { describeKey, summarizeEntry, summarizeValue, tryDecode, valueText } from "./entry-text.ts";
 import { DATA_TIMEOUT_MS, PAGE_ROWS, QUEUE_TIMEOUT_MS } from "./limits.ts";
 import { findTypeChanges, typeOf } from "./type-changes.ts";
@@ -46,9 +49,16 @@ export class DataBrowser implements DataApi, AsyncDisposable {
     this.#cluster = cluster;
   }
 
-  async listDatabases(): Promise<readonly DatabaseInfo[]> {
+  /** Without the databases that hold only the lease of temporary ones. */
+  async listDatabases(): Promise<readonly DatabaseSummary[]> {
     const outcome = await this.#submit(null, { kind: "list_databases", timeoutMs: DATA_TIMEOUT_MS });
-    return outcome.kind === "databases" ? outcome.databases : fail(outcome);
+    return (outcome.kind === "databases" ? outcome.databases : fail(outcome))
+      .filter(({ name }) => leaseDatabaseOf(name) !== name)
+      .map((database) => ({
+        ...database,
+        isTemporary:
+          leaseDatabaseOf(database.name) !== undefined || database.name.startsWith(EPHEMERAL_DATABASE_PREFIX),
+      }));
   }
 
   /** Unlike `kv.list`, includes the key that equals the prefix: typing a whole key finds it. */
@@ -57,13 +67,21 @@ export class DataBrowser implements DataApi, AsyncDisposable {
     const { start, end } = prefixRange(encoded);
     const first = encoded.length === 0 ? start : encoded;
     const range = { start: startId === null ? first : hexToBytes(startId), end };
-    const entries = (await this.#read(source, range, PAGE_ROWS + 1)).map(summarizeEntry);
+    const entries = (await this.#read(source, range, PAGE_ROWS + 1)).entries.map(summarizeEntry);
     return { entries: entries.slice(0, PAGE_ROWS), nextId: entries[PAGE_ROWS]?.id ?? null };
   }
 
   async getEntry({ id, ...source }: ApiInput<"getEntry">): Promise<EntryDetails | null> {
-    const [entry] = await this.#read(source, singleKeyRange(hexToBytes(id)), 1);
+    const [entry] = (await this.#read(source, singleKeyRange(hexToBytes(id)), 1)).entries;
     return entry === undefined ? null : { ...summarizeEntry(entry), text: valueText(entry.value) };
+  }
+
+  async getVersion({ id, ...source }: ApiInput<"getVersion">): Promise<KeyVersion> {
+    const { entries, position } = await this.#read(source, singleKeyRange(hexToBytes(id)), 1);
+    const [entry] = entries.map(summarizeEntry);
+    return entry === undefined
+      ? { value: null, versionstamp: null, position }
+      : { value: entry.preview, versionstamp: entry.versionstamp, position: entry.versionstamp };
   }
 
   async createEntry({ database, key, text }: ApiInput<"createEntry">): Promise<WriteResult> {
@@ -76,7 +94,7 @@ export class DataBrowser implements DataApi, AsyncDisposable {
   async updateEntry({ text, allowTypeChanges, ...seen }: ApiInput<"updateEntry">): Promise<WriteResult> {
     const key = hexToBytes(seen.id);
     const value = parseValue(text);
-    const [current] = await this.#read({ database: seen.database, region: null }, singleKeyRange(key), 1);
+    const [current] = (await this.#read({ database: seen.database, region: null }, singleKeyRange(key), 1)).entries;
     if (current === undefined || versionstampToHex(current.versionstamp) !== seen.versionstamp) {
       return { kind: "conflict" };
     }
@@ -116,7 +134,11 @@ export class DataBrowser implements DataApi, AsyncDisposable {
     await Promise.allSettled([...this.#clients.values()].map(async (client) => (await client).close()));
   }
 
-  async #read({ database, region }: ReadSource, range: KeyRange, limit: number): Promise<readonly KvEntry[]> {
+  async #read(
+    { database, region }: ReadSource,
+    range: KeyRange,
+    limit: number,
+  ): Promise<{ readonly entries: readonly KvEntry[]; readonly position: string }> {
     const outcome = await this.#submit(region, {
       kind: "read",
       database,
@@ -125,7 +147,9 @@ export class DataBrowser implements DataApi, AsyncDisposable {
       consistency: { level: region === null ? "strong" : "eventual" },
       timeoutMs: DATA_TIMEOUT_MS,
     });
-    return outcome.kind === "read" ? outcome.ranges.flat() : fail(outcome);
+    return outcome.kind === "read"
+      ? { entries: outcome.ranges.flat(), position: versionstampToHex(outcome.provenance.versionstamp) }
+      : fail(outcome);
   }
 
   async #commit(

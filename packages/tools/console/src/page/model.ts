@@ -1,15 +1,39 @@
 // The Cluster view's state as signals, built only from the updates received.
 import { batch, computed, type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import type { Channel, Command } from "../protocol/channel.ts";
+import type { LostRange } from "../protocol/key-version.ts";
 import type { Scene } from "../protocol/scene.ts";
-import type { ActionOutcome, ClusterInstance, Event, Flow, Sample, TimeState, Update } from "../protocol/update.ts";
+import type {
+  ActionEnd,
+  ClusterInstance,
+  Connection,
+  Event,
+  Flow,
+  Leg,
+  Sample,
+  TimeState,
+  Update,
+  Verification,
+} from "../protocol/update.ts";
 import type { TimedAction, UserAction } from "../protocol/user-action.ts";
 
 /** An action and its outcome. */
 export interface ActionRecord extends TimedAction {
   /** Null: it is in flight. */
-  readonly ended: { readonly atMs: number; readonly outcome: ActionOutcome } | null;
+  readonly ended: ActionEnd | null;
+  /** Each is absent until it is known. */
+  readonly legs?: readonly Leg[];
+  readonly latest?: Verification;
 }
+
+/** What the page knows of the cluster's past. */
+export interface History {
+  readonly records: readonly ActionRecord[];
+  readonly lost: readonly LostRange[];
+}
+
+/** Unless it is `connected`, everything that the page shows is old. `stopped`: no process of a live cluster runs. */
+export type PageState = Connection | "stopped";
 
 export class Model {
   readonly world: ReadonlySignal<ClusterInstance | null>;
@@ -21,6 +45,12 @@ export class Model {
   readonly notice: Signal<string | null> = signal(null);
   /** In execution order. */
   readonly records: ReadonlySignal<readonly ActionRecord[]> = computed(() => recordsFrom(this.#events.value));
+  readonly state: ReadonlySignal<PageState> = computed(() => {
+    const datacenters = this.#world.value?.mode === "live" ? this.#scene.value?.datacenters : undefined;
+    const connection = this.#connection.value;
+    return connection === "connected" && datacenters?.every(({ state }) => state === "gone") ? "stopped" : connection;
+  });
+  readonly #connection: Signal<Connection> = signal("connected");
   readonly #world: Signal<ClusterInstance | null> = signal(null);
   readonly #time: Signal<TimeState | null> = signal(null);
   readonly #scene: Signal<Scene | null> = signal(null);
@@ -38,6 +68,10 @@ export class Model {
     this.samples = this.#samples;
     this.events = this.#events;
     channel.listen((updates) => batch(() => this.#take(updates)));
+  }
+
+  get history(): History {
+    return { records: this.records.value, lost: this.#scene.value?.lost ?? [] };
   }
 
   act(act: UserAction): void {
@@ -64,10 +98,14 @@ export class Model {
           samples.length = 0;
           events.length = 0;
           this.#lastFlows = [];
+          this.#connection.value = "connected";
           this.#world.value = one.world;
           this.#scene.value = null;
           this.#samples.value = [];
           this.#events.value = [];
+          break;
+        case "disconnected":
+          this.#connection.value = one.connection;
           break;
         case "time":
           this.#time.value = one.time;
@@ -102,10 +140,29 @@ export class Model {
 }
 
 function recordsFrom(events: readonly Event[]): readonly ActionRecord[] {
-  const ends = new Map(events.flatMap((event) => (event.kind === "ended" ? [[event.id, event] as const] : [])));
-  return events.flatMap((event) =>
-    event.kind === "acted"
-      ? [{ id: event.id, atMs: event.atMs, act: event.act, ended: ends.get(event.id) ?? null }]
-      : [],
-  );
+  const records = new Map<number, ActionRecord>();
+  // The server's history may have dropped the start of an action.
+  const extend = (id: number, part: Partial<ActionRecord>): void => {
+    const record = records.get(id);
+    if (record !== undefined) {
+      records.set(id, { ...record, ...part });
+    }
+  };
+  for (const event of events) {
+    switch (event.kind) {
+      case "acted":
+        records.set(event.id, { ...event, ended: null });
+        break;
+      case "ended":
+        extend(event.id, { ended: event });
+        break;
+      case "path":
+        extend(event.id, { legs: event.legs });
+        break;
+      case "verified":
+        extend(event.id, { latest: event.latest });
+        break;
+    }
+  }
+  return [...records.values()];
 }

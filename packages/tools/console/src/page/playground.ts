@@ -3,8 +3,11 @@
 import { h } from "preact";
 import { openPlayground } from "../playground/playground-channel.ts";
 import { Model } from "./model.ts";
+import { keepAddress } from "./session/address.ts";
 import { Page } from "./shell/page.tsx";
 
 const channel = openPlayground();
 const { mount } = await import("./mount.ts");
-mount(h(Page, { model: new Model(channel) }));
+const model = new Model(channel);
+keepAddress(model);
+mount(h(Page, { model }));

@@ -14,8 +14,6 @@ export const STEP_MS_MAX = 10_000;
 
 /** Longest recording, in cluster time: replaying 15 minutes takes several seconds. */
 export const RECORDING_MS_MAX = 15 * 60_000;
-/** Real time allowed for a seek. A replay that takes longer stops where it is. */
-export const JUMP_MS_MAX = 20_000;
 /** Interval between cached scenes, in ms of cluster time. 15 minutes take a few MB. */
 export const REMEMBERED_EVERY_MS = 250;
 /** Interval of progress updates during a long seek, in ms of real time. */
@@ -24,7 +22,5 @@ export const IN_TRANSIT_MS = 250;
 export const FRAGMENT_CHARACTERS_MAX = 32_000;
 /** Decompressed size of a fragment, in bytes: a few hundred actions and a scenario. */
 export const MOMENT_BYTES_MAX = 256 * 1024;
-export const ACTIONS_MAX = 1_000;
-export const SCENARIO_CHARACTERS_MAX = 20_000;
-/** Length of a key, value or name in a link: enough for typed input. */
-export const TEXT_CHARACTERS_MAX = 2_000;
+/** Interval between updates of the page's address, in ms of real time. Safari allows about three a second. */
+export const ADDRESS_EVERY_MS = 1_000;

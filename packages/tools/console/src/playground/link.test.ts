@@ -2,7 +2,7 @@ import { mustExist } from "@kvorum/base";
 import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import type { Moment } from "../protocol/channel.ts";
-import { ACTIONS_MAX, FRAGMENT_CHARACTERS_MAX, RECORDING_MS_MAX } from "./limits.ts";
+import { FRAGMENT_CHARACTERS_MAX, RECORDING_MS_MAX } from "./limits.ts";
 import { fragmentOf, isMomentFragment, momentOf, valueOfFragment } from "./link.ts";
 import { parseMoment } from "./parse-moment.ts";
 
@@ -47,11 +47,19 @@ test.each([
   await expect(fragment().then(valueOfFragment)).rejects.toThrow(description);
 });
 
-const [act] = MOMENT.acts;
+test("link: a long value opens again, and a session that no link can hold is refused", async () => {
+  const writing = (value: string): Moment => ({
+    ...MOMENT,
+    acts: [{ id: 1, atMs: 0, act: { kind: "set", client: "a", region: "us-east4", key: "cart", value } }],
+  });
+  const long = writing("v".repeat(60_000));
+  expect(parseMoment(await valueOfFragment(await fragmentOf(long)))).toEqual(long);
+  await expect(fragmentOf(writing("v".repeat(300_000)))).rejects.toThrow("too long for a link");
+});
+
 test.each([
   ["no moment", [], /the link is invalid/],
   ["a recording without end", { ...MOMENT, atMs: RECORDING_MS_MAX + 1 }, /atMs/],
-  ["acts without number", { ...MOMENT, acts: Array(ACTIONS_MAX + 1).fill(act) }, /acts/],
   ["an act that there is not", { ...MOMENT, acts: [{ id: 1, atMs: 0, act: { kind: "explode" } }] }, /acts\[0\]/],
   ["a name that is none", { ...MOMENT, acts: [killing("<b>")] }, /<b>/],
 ])("link: one that holds %s is refused, and says why", (_what, value, description) => {

@@ -17,7 +17,7 @@ export function momentOf(
     topology: preset ?? topology,
     seed: seed ?? 0,
     ...(settings === undefined ? {} : { settings }),
-    acts: acts.map(({ id, atMs, act }) => ({ id, atMs, act })),
+    acts: acts.filter(({ isAutomatic }) => !isAutomatic).map(({ id, atMs, act }) => ({ id, atMs, act })),
     atMs,
   };
 }
@@ -30,7 +30,7 @@ export async function fragmentOf(moment: Moment): Promise<string> {
   if (fragment.length > FRAGMENT_CHARACTERS_MAX || json.size > MOMENT_BYTES_MAX) {
     throw new KvorumError(
       "invalid_argument",
-      `this recording is too long for a link: ${describeSizes(fragment.length)}`,
+      "this session is too long for a link, so a reload loses its latest actions: rewind it, or press Reset",
     );
   }
   return fragment;
@@ -43,7 +43,10 @@ export function isMomentFragment(fragment: string): boolean {
 /** Decodes a fragment, without validation. @throws KvorumError invalid_argument — truncated, corrupted or too large */
 export async function valueOfFragment(fragment: string): Promise<unknown> {
   if (fragment.length > FRAGMENT_CHARACTERS_MAX) {
-    throw new KvorumError("invalid_argument", `the link is too long: ${describeSizes(fragment.length)}`);
+    throw new KvorumError(
+      "invalid_argument",
+      `the link is too long: ${fragment.length} characters, at most ${FRAGMENT_CHARACTERS_MAX}`,
+    );
   }
   try {
     return JSON.parse(await inflate(bytesFromBase64Url(fragment.slice(PREFIX.length))));
@@ -71,10 +74,6 @@ async function inflate(bytes: Uint8Array<ArrayBuffer>): Promise<string> {
     text += decoder.decode(part, { stream: true });
   }
   return text + decoder.decode();
-}
-
-function describeSizes(characters: number): string {
-  return `${characters} characters, at most ${FRAGMENT_CHARACTERS_MAX}`;
 }
 
 function base64UrlFrom(bytes: Uint8Array): string {

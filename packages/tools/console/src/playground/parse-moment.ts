@@ -1,21 +1,16 @@
-// Validates and bounds the untrusted content of a playground link.
+// Validates the untrusted content of a playground link. link.ts bounds its size.
 import { KvorumError } from "@kvorum/base";
 import { START_DATES } from "@kvorum/cluster/portable";
 import { schemaProblems, topologySchema } from "@kvorum/wan";
 import { z } from "zod";
 import type { Moment } from "../protocol/channel.ts";
 import { userActionSchema } from "../protocol/user-action-schema.ts";
-import { ACTIONS_MAX, RECORDING_MS_MAX, SCENARIO_CHARACTERS_MAX, TEXT_CHARACTERS_MAX } from "./limits.ts";
+import { RECORDING_MS_MAX } from "./limits.ts";
 
-const text = z.string().max(TEXT_CHARACTERS_MAX);
 const atMs = z.number().min(0).max(RECORDING_MS_MAX);
-const act = userActionSchema({
-  textCharactersMax: TEXT_CHARACTERS_MAX,
-  scenarioCharactersMax: SCENARIO_CHARACTERS_MAX,
-});
 
 const momentSchema = z.strictObject({
-  topology: z.union([text, topologySchema]),
+  topology: z.union([z.string(), topologySchema]),
   seed: z.int().min(0),
   settings: z
     .strictObject({
@@ -24,7 +19,7 @@ const momentSchema = z.strictObject({
       startAtMs: z.int().min(Date.parse(START_DATES.min)).max(Date.parse(START_DATES.max)).exactOptional(),
     })
     .exactOptional(),
-  acts: z.array(z.strictObject({ id: z.int().min(1), atMs, act })).max(ACTIONS_MAX),
+  acts: z.array(z.strictObject({ id: z.int().min(1), atMs, act: userActionSchema })),
   atMs,
 }) satisfies z.ZodType<Moment>;
 

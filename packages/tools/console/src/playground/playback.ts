@@ -7,7 +7,7 @@ import type { Command, Moment } from "../protocol/channel.ts";
 import { roundTripsMsOf } from "../protocol/round-trips.ts";
 import type { TimeState, Update } from "../protocol/update.ts";
 import type { UserAction } from "../protocol/user-action.ts";
-import { FRAME_MS_MAX, IN_TRANSIT_MS, JUMP_MS_MAX, RECORDING_MS_MAX, SPEED_MAX, SPEED_MIN } from "./limits.ts";
+import { FRAME_MS_MAX, IN_TRANSIT_MS, RECORDING_MS_MAX, SPEED_MAX, SPEED_MIN } from "./limits.ts";
 import { momentAt } from "./moments.ts";
 import { type Recording, Replay } from "./replay.ts";
 import { UpdateCache } from "./update-cache.ts";
@@ -25,6 +25,7 @@ export class Playback {
   /** Null before the first moment is open. */
   #replay: Replay | null = null;
   #speed = 0;
+  #clustersOpened = 0;
   #isClosed = false;
 
   constructor(options: PlaybackOptions) {
@@ -156,15 +157,22 @@ export class Playback {
     const endMs = Math.max(atMs, inOrder.at(-1)?.atMs ?? 0);
     const preset = typeof topology === "string" ? { preset: topology } : {};
     const resolved = topologyFrom(topology);
+    this.#clustersOpened += 1;
     const world = {
       mode: "sim",
+      serial: this.#clustersOpened,
       topology: resolved,
       roundTripsMs: roundTripsMsOf(resolved),
       ...preset,
       ...(settings === undefined ? {} : { settings }),
       seed,
     } as const;
-    this.#options.onUpdates([{ kind: "world", world }]); // show the map while the cluster starts
+    // Shows the map while the cluster starts. The time of the previous cluster must not get into the address.
+    const time = { atMs: 0, endMs, way: { atMs: 0, toMs: atMs }, speed: 0, isVirtual: true, traceHash: null };
+    this.#options.onUpdates([
+      { kind: "world", world },
+      { kind: "time", time },
+    ]);
     await this.#begin({ world, acts: inOrder, endMs, cache: new UpdateCache() });
     this.#speed = 0;
     await this.#jumpTo(atMs, { isRemembered: false });
@@ -181,18 +189,12 @@ export class Playback {
    */
   async #jumpTo(toMs: number, { isRemembered }: { readonly isRemembered: boolean }): Promise<void> {
     const { world, updates } = this.#here;
-    let waitedMs = 0;
     const showTransit = setInterval(() => {
       world.takeFlows();
       this.#explainTime(isRemembered ? [] : updates.take(), {
         atMs: isRemembered ? toMs : world.atMs,
         way: { atMs: world.atMs, toMs },
       });
-      waitedMs += IN_TRANSIT_MS;
-      if (waitedMs === JUMP_MS_MAX && !isRemembered) {
-        world.halt();
-        updates.add([{ kind: "notice", message: "the replay timed out before its target, and stopped here" }]);
-      }
     }, IN_TRANSIT_MS);
     if (!this.#isJumpNext) {
       await this.#here.passTo(toMs);

@@ -7,7 +7,9 @@ import { isMomentFragment } from "./link.ts";
 export type PlaygroundCommand =
   | Command
   | { readonly kind: "open_link"; readonly fragment: string }
-  | { readonly kind: "open_ordinary" };
+  | { readonly kind: "open_ordinary" }
+  /** The page has handled one message of the worker. */
+  | { readonly kind: "received" };
 
 export function openPlayground(): Channel {
   const worker = new Worker(new URL("./playground-worker.ts", import.meta.url), { type: "module" });
@@ -24,6 +26,7 @@ export function openPlayground(): Channel {
     send({ kind: "open_ordinary" });
   }
   addEventListener("hashchange", openAddress);
+  worker.addEventListener("message", () => send({ kind: "received" }));
   const early: Update[] = [];
   const keep = ({ data }: MessageEvent<readonly Update[]>): void => void early.push(...data);
   worker.addEventListener("message", keep);

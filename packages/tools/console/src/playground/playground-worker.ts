@@ -7,8 +7,16 @@ import { Playback } from "./playback.ts";
 import type { PlaygroundCommand } from "./playground-channel.ts";
 
 let frameAtMs = performance.now();
+let messagesInFlight = 0;
+let onReceived = (): void => {};
 
+/** Also waits for the page: on a slow device, a backlog of frames would delay every click. */
 async function nextFrame(): Promise<number> {
+  while (messagesInFlight > 0) {
+    await new Promise<void>((resolve) => {
+      onReceived = resolve;
+    });
+  }
   const sinceMs = performance.now() - frameAtMs;
   await new Promise((resolve) => setTimeout(resolve, FRAME_MS - sinceMs));
   const passedMs = performance.now() - frameAtMs;
@@ -16,10 +24,20 @@ async function nextFrame(): Promise<number> {
   return passedMs;
 }
 
-const machine = new Playback({ onUpdates: (updates) => postMessage(updates), nextFrame });
+const machine = new Playback({
+  onUpdates: (updates) => {
+    messagesInFlight += 1;
+    postMessage(updates);
+  },
+  nextFrame,
+});
 
 async function take(command: PlaygroundCommand): Promise<void> {
   switch (command.kind) {
+    case "received":
+      messagesInFlight -= 1;
+      onReceived();
+      break;
     case "open_ordinary":
       machine.openOrdinary();
       break;

@@ -1,7 +1,11 @@
-// The request/response API behind the Requests and Data views: `POST /api/<name>`, JSON both ways. Errors are plain text.
+// The request/response API behind the Requests and Data views: `POST /api/<name>`, JSON both ways. An error is plain text, with its
+// code in a header.
 import type { RaceView } from "@kvorum/drawing";
 import type { DatabaseInfo, PendingMessage, QueueContents } from "@kvorum/kv";
 import type { Profile, ProfiledRequest } from "@kvorum/profile";
+import type { KeyVersion } from "./key-version.ts";
+
+export const ERROR_CODE_HEADER = "kvorum-error-code";
 
 export interface ProfileApi {
   /** Null: the console was not started by `kvorum dev`. */
@@ -21,10 +25,11 @@ export type RaceSearch =
   | { readonly kind: "failed"; readonly message: string };
 
 export interface DataApi {
-  listDatabases(input: object): Promise<readonly DatabaseInfo[]>;
+  listDatabases(input: object): Promise<readonly DatabaseSummary[]>;
   listEntries(input: ReadSource & { readonly prefix: string; readonly startId: string | null }): Promise<EntryPage>;
   /** Null: the key is absent. */
   getEntry(input: ReadSource & { readonly id: string }): Promise<EntryDetails | null>;
+  getVersion(input: ReadSource & { readonly id: string }): Promise<KeyVersion>;
   createEntry(input: { readonly database: string; readonly key: string; readonly text: string }): Promise<WriteResult>;
   updateEntry(
     input: EntryVersion & { readonly text: string; readonly allowTypeChanges: boolean },
@@ -43,6 +48,11 @@ export type RequestOverview = Omit<ProfiledRequest, "calls">;
 /** A profile without the calls, which are most of its size. */
 export interface ProfileOverview extends Omit<Profile, "requests"> {
   readonly requests: readonly RequestOverview[];
+}
+
+export interface DatabaseSummary extends DatabaseInfo {
+  /** A console, a scenario or the cluster drops it by itself. */
+  readonly isTemporary: boolean;
 }
 
 export interface ReadSource {

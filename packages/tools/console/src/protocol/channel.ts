@@ -5,7 +5,7 @@ import type { TimedAction, UserAction } from "./user-action.ts";
 
 /** Everything needed to reproduce a playground state. This is the content of a link. */
 export interface Moment {
-  /** The name of a preset, or a custom topology. */
+  /** A preset or a list of regions, as `--topology` takes them, or a custom topology. */
   readonly topology: string | TopologyInput | Topology;
   readonly seed: number;
   /** Absent: the defaults. */

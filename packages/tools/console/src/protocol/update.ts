@@ -1,8 +1,9 @@
 // The updates that the Cluster view receives. It renders nothing else, so a page that connects later or rewinds shows the same.
-// Times are in ms since the start, on the cluster's clock. Field names and kinds are a released wire format.
+// Times are in ms since the start, on the cluster's clock.
 import type { SpaceTime } from "@kvorum/drawing";
 import type { FlowKind } from "@kvorum/measurements";
 import type { Topology } from "@kvorum/wan";
+import type { KeyVersion } from "./key-version.ts";
 import type { RoundTripsMs } from "./round-trips.ts";
 import type { Scene } from "./scene.ts";
 import type { TimedAction } from "./user-action.ts";
@@ -21,13 +22,20 @@ export interface ClusterInstance {
   readonly mode: "live" | "sim";
   readonly topology: Topology;
   readonly roundTripsMs: RoundTripsMs;
-  /** The preset name used in links; if absent, a link embeds the topology. */
+  /** The preset or list of regions that links name; if absent, a link embeds the topology. */
   readonly preset?: string;
   /** Absent: the defaults. */
   readonly settings?: ClusterSettings;
   /** The playground's seed; null for a live cluster, which is not reproducible. */
   readonly seed: number | null;
+  /** Counts the playground's clusters. A rewind keeps it. */
+  readonly serial?: number;
+  /** The command that starts a live cluster once it has stopped. */
+  readonly startCommand?: string;
 }
+
+/** `refused`: the console's server does not accept the page's token. */
+export type Connection = "connected" | "lost" | "refused";
 
 export type { FlowKind };
 
@@ -51,35 +59,28 @@ export interface Leg {
   readonly arrivedAtMs: number;
 }
 
-/** A version that a read did not show although it was committed before the read was answered. */
-export interface Missed {
-  /** As text; null: the key had been deleted. */
-  readonly value: string | null;
-  readonly versionstamp: string;
-  /** Time from its commit to the read's response. */
-  readonly committedBeforeMs: number;
+export interface Failure {
+  readonly code: string;
+  readonly message: string;
 }
 
 /** The result of an action. */
 export type ActionOutcome =
   | {
       readonly kind: "written";
-      readonly versionstamp: string;
+      /** Equal for all spellings of a key; null for a queue message. */
+      readonly keyId: string | null;
+      readonly version: KeyVersion;
       readonly datacentersDurable: number;
-      readonly legs: readonly Leg[];
     }
-  | {
+  | ({
       readonly kind: "read";
-      /** As text; null if the key does not exist. */
-      readonly value: string | null;
-      readonly versionstamp: string | null;
+      readonly keyId: string;
       readonly datacenter: string;
       readonly region: string;
       readonly ageMs: number | null;
       readonly isStrong: boolean;
-      readonly missed: Missed | null;
-      readonly legs: readonly Leg[];
-    }
+    } & KeyVersion)
   | {
       readonly kind: "failed_over";
       readonly epoch: number;
@@ -87,12 +88,28 @@ export type ActionOutcome =
       readonly lost: { readonly commits: number | null; readonly versionstamps: readonly string[] } | null;
     }
   | { readonly kind: "done" }
-  | { readonly kind: "failed"; readonly code: string; readonly message: string };
+  | ({ readonly kind: "failed" } & Failure);
+
+export interface ActionEnd {
+  readonly atMs: number;
+  /** For a client's operation, from its request to its response: without opening the client. */
+  readonly tookMs: number;
+  readonly outcome: ActionOutcome;
+}
+
+/** The latest version of a key, by a strong read that followed an eventual one. */
+export interface Verification extends KeyVersion {
+  /** Null if unknown. */
+  readonly committedAtMs: number | null;
+}
 
 /** An entry in the ordered history of a world. */
 export type Event =
   | ({ readonly kind: "acted" } & TimedAction)
-  | { readonly kind: "ended"; readonly id: number; readonly atMs: number; readonly outcome: ActionOutcome }
+  | ({ readonly kind: "ended"; readonly id: number } & ActionEnd)
+  /** These two follow the end of a client's operation, so that they never delay it. */
+  | { readonly kind: "path"; readonly id: number; readonly atMs: number; readonly legs: readonly Leg[] }
+  | { readonly kind: "verified"; readonly id: number; readonly atMs: number; readonly latest: Verification }
   /** A write's trace. `id` is that of the write action. */
   | { readonly kind: "trace"; readonly id: number; readonly atMs: number; readonly spaceTime: SpaceTime }
   /** A listening client received a message. */
@@ -117,7 +134,7 @@ export type Event =
       readonly entries: number;
     };
 
-export type OperationKind = "write" | "strong_read" | "eventual_read";
+export type OperationKind = "write" | "strong_read" | "session_read" | "eventual_read";
 
 /** Measurements since the previous sample. */
 export interface Sample {
@@ -158,6 +175,8 @@ export interface TimeState {
 export type Update =
   /** Invalidates all earlier updates. */
   | { readonly kind: "world"; readonly world: ClusterInstance }
+  /** From the page's own channel. A `world` update means that it is connected. */
+  | { readonly kind: "disconnected"; readonly connection: Exclude<Connection, "connected"> }
   | { readonly kind: "time"; readonly time: TimeState }
   | { readonly kind: "scene"; readonly scene: Scene }
   | { readonly kind: "sample"; readonly sample: Sample }

@@ -6,6 +6,12 @@ export type ClientName = "a" | "b";
 
 export type ReadLevel = "strong" | "session" | "eventual";
 
+export interface Reader {
+  readonly client: ClientName;
+  readonly region: string;
+  readonly consistency: ReadLevel;
+}
+
 /** Keys and values are as typed: JSON, or a bare string. */
 export type UserAction =
   | {
@@ -14,15 +20,11 @@ export type UserAction =
       readonly region: string;
       readonly key: string;
       readonly value: string;
+      /** Reads the key as soon as the write is acknowledged. On the cluster's clock, so a slow page does not delay it. */
+      readonly reader?: Reader;
     }
   | { readonly kind: "delete"; readonly client: ClientName; readonly region: string; readonly key: string }
-  | {
-      readonly kind: "get";
-      readonly client: ClientName;
-      readonly region: string;
-      readonly key: string;
-      readonly consistency: ReadLevel;
-    }
+  | ({ readonly kind: "get"; readonly key: string } & Reader)
   /** Enqueues a message. The other client receives messages after `listen`. */
   | { readonly kind: "enqueue"; readonly client: ClientName; readonly region: string; readonly value: string }
   | { readonly kind: "listen"; readonly client: ClientName; readonly region: string }
@@ -41,4 +43,6 @@ export interface TimedAction {
   readonly id: number;
   readonly atMs: number;
   readonly act: UserAction;
+  /** Another action started it, and does so again in a replay. */
+  readonly isAutomatic?: true;
 }

@@ -44,6 +44,7 @@ export function addDataRoutes(app: Hono, data: DataApi): void {
   addRoute(app, "listDatabases", z.object(), (input) => data.listDatabases(input));
   addRoute(app, "listEntries", page, (input) => data.listEntries(input));
   addRoute(app, "getEntry", source.extend({ id }), (input) => data.getEntry(input));
+  addRoute(app, "getVersion", source.extend({ id }), (input) => data.getVersion(input));
   addRoute(app, "createEntry", creation, (input) => data.createEntry(input));
   addRoute(app, "updateEntry", update, (input) => data.updateEntry(input));
   addRoute(app, "deleteEntry", version, (input) => data.deleteEntry(input));

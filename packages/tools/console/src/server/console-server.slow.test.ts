@@ -186,10 +186,19 @@ test("console: a page receives the results of a CLI scenario, although the comma
   expect(scene.run).toMatchObject({ title: "a trace", step: "done", fraction: 1 });
 });
 
-test("console: the clock stops on a page whose console has exited", async () => {
+test("console: a page learns that its console has exited, and its clock stops", async () => {
   const ending = await startConsole({ cluster, port: null, onMessage: () => {} });
   const { until } = openPage(ending.url);
   await until("scene");
   await ending[Symbol.asyncDispose]();
   expect((await until("time", ({ time }) => time.speed === 0)).time.atMs).toBeGreaterThan(0);
+  expect((await until("disconnected")).connection).toBe("lost");
 });
+
+test.for(["", "#old-token", "#%20"])(
+  "console: a page with the token '%s' learns that it is refused",
+  async (fragment) => {
+    const { until } = openPage(new URL(`/${fragment}`, shown.url).href);
+    expect((await until("disconnected")).connection).toBe("refused");
+  },
+);

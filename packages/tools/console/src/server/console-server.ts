@@ -15,7 +15,7 @@ import type { Update } from "../protocol/update.ts";
 import type { UserAction } from "../protocol/user-action.ts";
 import { userActionSchema } from "../protocol/user-action-schema.ts";
 import { addDataRoutes, addProfileRoutes, addRaceRoutes, type RaceSource } from "./api-routes.ts";
-import { COMMAND_BYTES_MAX, TOKEN_BYTES, TYPED_CHARACTERS_MAX } from "./limits.ts";
+import { COMMAND_BYTES_MAX, TOKEN_BYTES } from "./limits.ts";
 import { loadForCluster } from "./live-scenario.ts";
 import { listenOnLoopback } from "./loopback-server.ts";
 import { OnDemandTask } from "./on-demand-task.ts";
@@ -45,7 +45,7 @@ export interface RunningConsole extends AsyncDisposable {
 
 const command = z.strictObject({
   kind: z.literal("act", { error: "a running cluster accepts only actions, not playback commands" }),
-  act: userActionSchema({ textCharactersMax: TYPED_CHARACTERS_MAX, scenarioCharactersMax: COMMAND_BYTES_MAX }),
+  act: userActionSchema,
 });
 
 /** @throws KvorumError port_busy — the requested port is in use */
@@ -78,9 +78,11 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   app.use("/api/*", bearerAuth({ token }));
   app.get("/api/news", (context) => {
     const { mode, topology } = cluster;
+    const isCompose = cluster instanceof LiveCluster && cluster.record.site.kind === "containers";
+    const startCommand = isCompose ? "npx kvorum compose up" : "npx kvorum up";
     const world: Update = {
       kind: "world",
-      world: { mode, topology, roundTripsMs: roundTripsMsOf(topology), seed: null },
+      world: { mode, topology, roundTripsMs: roundTripsMsOf(topology), seed: null, startCommand },
     };
     context.header("content-type", "text/event-stream");
     return context.body(subscribers.admit([world, timeOf(controller), ...history.updates]));

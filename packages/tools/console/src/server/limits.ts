@@ -8,8 +8,6 @@ export const TOKEN_BYTES = 16;
 export const COMMAND_BYTES_MAX = 256 * 1024;
 /** Of an API request: a 64 KiB value can take megabytes as indented typed JSON. */
 export const API_BODY_BYTES_MAX = 8 * 1024 * 1024;
-/** Characters of a key or a value that is typed into the page: a value may have 64 KiB. */
-export const TYPED_CHARACTERS_MAX = 65_536;
 
 /** Events kept for pages that connect later. A user causes one every few seconds. */
 export const EVENTS_KEPT_MAX = 2_000;

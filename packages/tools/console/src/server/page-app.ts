@@ -4,6 +4,7 @@ import { KvorumError } from "@kvorum/base";
 import { Hono, type MiddlewareHandler } from "hono";
 import { HTTPException } from "hono/http-exception";
 import { secureHeaders } from "hono/secure-headers";
+import { ERROR_CODE_HEADER } from "../protocol/api.ts";
 import { PAGE_DIRECTORY, preparePage } from "./page-directory.ts";
 
 const LOOPBACK_NAMES: readonly string[] = ["localhost", "127.0.0.1", "[::1]"];
@@ -39,6 +40,7 @@ export function createGuardedApp(): Hono {
       return thrown.getResponse();
     }
     const { code, message, retryable } = KvorumError.from(thrown);
+    context.header(ERROR_CODE_HEADER, code);
     return context.text(message, code === "invalid_argument" ? 400 : retryable ? 503 : 500);
   });
   return app;

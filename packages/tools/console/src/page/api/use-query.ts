@@ -1,7 +1,8 @@
 // The result of an API call as component state, optionally kept current by polling.
 import { useEffect, useState } from "preact/hooks";
 import type { ApiInput, ApiName, ApiOutput } from "../../protocol/api.ts";
-import type { ApiClient } from "./api-client.ts";
+import type { Failure } from "../../protocol/update.ts";
+import { type ApiClient, failureOf } from "./api-client.ts";
 
 const POLL_INTERVAL_MS = 1_000;
 /** A slow call, such as the scan of a long queue, is followed by a pause this many times as long. */
@@ -10,7 +11,7 @@ const POLL_BACKOFF_FACTOR = 5;
 export interface Query<Data> {
   /** The last result for this input, kept when a later poll fails. Undefined until the first one. */
   readonly data?: Data | undefined;
-  readonly error?: string;
+  readonly error?: Failure;
 }
 
 export interface QueryContext {
@@ -34,7 +35,7 @@ export function useQuery<Name extends ApiName>(
       const startedAtMs = performance.now();
       const result = await api.call(name, input, controller.signal).then(
         (data) => ({ data }),
-        (error: Error) => ({ error: error.message }),
+        (error: unknown) => ({ error: failureOf(error) }),
       );
       if (controller.signal.aborted) {
         return;

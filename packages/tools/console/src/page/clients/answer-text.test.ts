@@ -1,47 +1,24 @@
 import { expect, test } from "vitest";
-import type { ActionOutcome } from "../../protocol/update.ts";
+import { readRecord, versionOf, writeRecord } from "../testing/action-records.ts";
 import { answerText } from "./answer-text.ts";
 
-const GET = { kind: "get", client: "b", region: "asia-southeast1", key: "greeting", consistency: "eventual" } as const;
+const V1 = versionOf("v1", { index: 1 });
 
-const READ: ActionOutcome = {
-  kind: "read",
-  value: "v1",
-  versionstamp: "00000000000000010000",
-  datacenter: "asia-southeast1-a",
-  region: "asia-southeast1",
-  ageMs: 0,
-  isStrong: false,
-  missed: null,
-  legs: [],
-};
-
-function wordsOf(outcome: ActionOutcome) {
-  return answerText({ id: 1, atMs: 100, act: GET, ended: { atMs: 101.2, outcome } });
-}
-
-test("answer: a stale one shows the missed write and its commit time", () => {
-  const missed = { value: "v2", versionstamp: "00000000000000020000", committedBeforeMs: 86.3 };
-  expect(wordsOf({ ...READ, missed })).toMatchObject({
-    severity: "old",
+test("answer: a stale one shows the missed write, its commit time, and the time of the read alone", () => {
+  const records = [writeRecord(versionOf("v2", { index: 2 }), 914)];
+  expect(answerText(readRecord(V1, 1_000), { records, lost: [] })).toMatchObject({
+    label: "stale",
     headline: "Read in 1.2 ms",
     value: "v1",
-    missed: "It missed v2, committed 86 ms before this answer.",
+    warning: { text: "It missed v2, committed 86 ms before this answer." },
   });
 });
 
 test("answer: shows the serving node and the age of its state", () => {
   const agesMs = [0, 40, null];
-  expect(agesMs.map((ageMs) => wordsOf({ ...READ, ageMs }).lines)).toEqual([
-    ["asia-southeast1-a in Singapore answered. It had every acknowledged commit."],
-    ["asia-southeast1-a in Singapore answered. Its data was at most 40 ms old."],
-    ["asia-southeast1-a in Singapore answered. Its replication lag was unknown."],
+  expect(agesMs.map((ageMs) => answerText(readRecord(V1, 1_000, ageMs), { records: [], lost: [] }).line)).toEqual([
+    "asia-southeast1-a in Singapore answered. It had every acknowledged commit.",
+    "asia-southeast1-a in Singapore answered. Its data was at most 40 ms old.",
+    "asia-southeast1-a in Singapore answered. Its replication lag was unknown.",
   ]);
-});
-
-test("answer: a failure shows the cluster's error message", () => {
-  expect(wordsOf({ kind: "failed", code: "unreachable", message: "nobody answers" })).toMatchObject({
-    severity: "failed",
-    lines: ["nobody answers"],
-  });
 });

@@ -2,66 +2,74 @@
 import { formatCount, formatRoughMs } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
 import type { ActionOutcome } from "../../protocol/update.ts";
-import type { ActionRecord } from "../model.ts";
+import {
+  type LabelledRead,
+  labelOfRead,
+  labelOfWrite,
+  type ValueLabel,
+  type WriteLabel,
+} from "../labels/data-labels.ts";
+import type { ActionRecord, History } from "../model.ts";
 
 export interface AnswerText {
-  /** `old`: a stale value. */
-  readonly severity: "waiting" | "good" | "old" | "failed";
+  readonly label: ValueLabel | WriteLabel | "pending";
   readonly headline: string;
   /** The value read, for highlighting. Undefined: not a read. Null: the key does not exist. */
   readonly value?: string | null;
-  readonly lines: readonly string[];
-  /** The write that a stale read missed. */
-  readonly missed: string | null;
+  /** Why the label is not a good one. */
+  readonly warning?: { readonly title: string; readonly text: string } | undefined;
+  readonly line?: string;
 }
 
-export function answerText({ act, atMs, ended }: ActionRecord): AnswerText {
+const LOST_TEXT = "A forced failover discarded it.";
+
+export function answerText(record: ActionRecord, history: History): AnswerText {
+  const { act, ended } = record;
   if (ended === null) {
-    return { severity: "waiting", headline: waitingFor(act.kind), lines: [], missed: null };
+    return {
+      label: "pending",
+      headline: act.kind === "get" ? "Reading…" : act.kind === "delete" ? "Deleting…" : "Saving…",
+    };
   }
-  const tookMs = ended.atMs - atMs;
-  const { outcome } = ended;
-  switch (outcome.kind) {
-    case "written":
-      return {
-        severity: "good",
-        headline: `${act.kind === "delete" ? "Deleted" : "Saved"} in ${formatRoughMs(tookMs)}`,
-        lines: [
-          `It is on disk in ${formatCount(outcome.datacentersDurable, "datacenter")}; the others replicate it asynchronously.`,
-        ],
-        missed: null,
-      };
-    case "read":
-      return readWords(outcome, tookMs);
-    case "failed":
-      return {
-        severity: "failed",
-        headline: `Failed after ${formatRoughMs(tookMs)}`,
-        lines: [outcome.message],
-        missed: null,
-      };
-    case "done":
-    case "failed_over":
-      return { severity: "good", headline: `Done in ${formatRoughMs(tookMs)}`, lines: [], missed: null };
+  const { outcome, atMs } = ended;
+  const took = formatRoughMs(ended.tookMs);
+  const read = labelOfRead(record, history);
+  if (outcome.kind === "read" && read !== null) {
+    const line = `${outcome.datacenter} in ${placeOf(outcome.region)} answered.`;
+    return {
+      label: read.label,
+      headline: `Read in ${took}`,
+      value: outcome.value,
+      warning: warningOf(read, atMs),
+      line: read.label === "lost" ? line : `${line} ${formatAge(outcome)}`,
+    };
   }
+  const label = labelOfWrite(record, history) ?? "failed";
+  if (outcome.kind !== "written") {
+    return { label, headline: `${label === "unknown" ? "Outcome unknown" : "Failed"} after ${took}` };
+  }
+  const copies = formatCount(outcome.datacentersDurable, "datacenter");
+  return label === "lost"
+    ? { label, headline: `Acknowledged in ${took}`, warning: { title: "Lost write.", text: LOST_TEXT } }
+    : {
+        label,
+        headline: `${act.kind === "delete" ? "Deleted" : "Saved"} in ${took}`,
+        line: `It is on disk in ${copies}; the others replicate it asynchronously.`,
+      };
 }
 
-function waitingFor(kind: ActionRecord["act"]["kind"]): string {
-  return kind === "get" ? "Reading…" : kind === "delete" ? "Deleting…" : "Saving…";
-}
-
-function readWords(read: Extract<ActionOutcome, { kind: "read" }>, tookMs: number): AnswerText {
-  const { value, datacenter, region, missed } = read;
-  return {
-    severity: missed === null ? "good" : "old",
-    headline: `Read in ${formatRoughMs(tookMs)}`,
-    value,
-    lines: [`${datacenter} in ${placeOf(region)} answered. ${formatAge(read)}`],
-    missed:
-      missed === null
-        ? null
-        : `It missed ${missed.value === null ? "a deletion" : missed.value}, committed ${formatRoughMs(missed.committedBeforeMs)} before this answer.`,
-  };
+function warningOf({ label, missed }: LabelledRead, answeredAtMs: number): AnswerText["warning"] {
+  if (missed !== null) {
+    const before = formatRoughMs(answeredAtMs - missed.committedAtMs);
+    return {
+      title: "Stale read.",
+      text: `It missed ${missed.value ?? "a deletion"}, committed ${before} before this answer.`,
+    };
+  }
+  if (label === "lost") {
+    return { title: "Lost value.", text: LOST_TEXT };
+  }
+  return label === "unknown" ? { title: "It may be stale.", text: "No leader has confirmed it." } : undefined;
 }
 
 /** The age of the state that served the read, as its datacenter reported it. */

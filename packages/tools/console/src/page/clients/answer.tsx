@@ -3,38 +3,46 @@
 import { formatRoughMs } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
 import type { Leg } from "../../protocol/update.ts";
-import type { ActionRecord } from "../model.ts";
-import { answerText } from "./answer-text.ts";
+import type { ActionRecord, History } from "../model.ts";
+import { FailureMessage } from "../shell/failure-message.tsx";
+import { type AnswerText, answerText } from "./answer-text.ts";
 
-const MARKS = { waiting: "…", good: "✓", old: "◔", failed: "✕" } as const;
+const MARKS: Readonly<Record<AnswerText["label"], string>> = {
+  pending: "…",
+  current: "✓",
+  saved: "✓",
+  stale: "◔",
+  unknown: "?",
+  lost: "✕",
+  failed: "✕",
+};
 
-export function Answer({ record }: { readonly record: ActionRecord }) {
-  const { severity, headline, value, lines, missed } = answerText(record);
-  const outcome = record.ended?.outcome;
-  const legs = outcome?.kind === "written" || outcome?.kind === "read" ? outcome.legs : [];
+export function Answer({ record, history }: { readonly record: ActionRecord; readonly history: History }) {
+  const { label, headline, value, warning, line } = answerText(record, history);
+  const { act, ended, legs = [] } = record;
   return (
-    <div class={`clients-answer clients-${severity}`}>
+    <div class={`clients-answer clients-${label}`}>
       <p class="clients-headline">
         <span class="clients-mark" aria-hidden="true">
-          {MARKS[severity]}
+          {MARKS[label]}
         </span>{" "}
         {headline}
         {value === undefined ? null : (
           <>
             : <span class="clients-value">{value ?? <em>not found</em>}</span>
           </>
-        )}
+        )}{" "}
+        {"region" in act ? <small>in {placeOf(act.region)}</small> : null}
       </p>
-      {missed === null ? null : (
-        <p class="clients-missed">
-          <strong>Stale read.</strong> {missed}
+      {warning === undefined ? null : (
+        <p class="clients-warning">
+          <strong>{warning.title}</strong> {warning.text}
         </p>
       )}
-      {lines.map((line) => (
-        <p key={line}>{line}</p>
-      ))}
-      {legs.length === 0 || record.ended === null ? null : (
-        <Legs legs={legs} fromMs={record.atMs} tookMs={record.ended.atMs - record.atMs} />
+      {line === undefined ? null : <p>{line}</p>}
+      {ended?.outcome.kind === "failed" ? <FailureMessage failure={ended.outcome} /> : null}
+      {legs.length === 0 || ended === null ? null : (
+        <Legs legs={legs} fromMs={ended.atMs - ended.tookMs} tookMs={ended.tookMs} />
       )}
     </div>
   );

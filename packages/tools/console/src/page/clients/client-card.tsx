@@ -3,7 +3,7 @@ import { clientRegionsOf, placeOf, type Topology } from "@kvorum/wan";
 import type { Signal } from "@preact/signals";
 import type { ClientName, ReadLevel } from "../../protocol/user-action.ts";
 import { isSecondInPlace } from "../labels/place-labels.ts";
-import type { ActionRecord } from "../model.ts";
+import type { ActionRecord, History } from "../model.ts";
 import { Answer } from "./answer.tsx";
 
 /** The card's settings. */
@@ -32,12 +32,13 @@ interface ClientCardProps {
   readonly region: string;
   readonly proposedValue: string;
   readonly last: ActionRecord | null;
+  readonly history: History;
   readonly onWrite: () => void;
   readonly onRead: () => void;
 }
 
 export function ClientCard(props: ClientCardProps) {
-  const { choice, topology, region, last } = props;
+  const { choice, topology, region, last, history } = props;
   const offered = clientRegionsOf(topology).filter(
     (one) => one === region || !topology.clientRegions.includes(one) || !isSecondInPlace(topology, one),
   );
@@ -75,7 +76,7 @@ export function ClientCard(props: ClientCardProps) {
       <WriteForm {...props} />
       <ReadForm {...props} />
       {last === null ? <OptionHints /> : null}
-      <div role="status">{last === null ? null : <Answer record={last} />}</div>
+      <div role="status">{last === null ? null : <Answer record={last} history={history} />}</div>
     </section>
   );
 }

@@ -2,11 +2,12 @@
 import { clientRegionsOf, type Topology } from "@kvorum/wan";
 import { type Signal, useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
-import type { ClientName } from "../../protocol/user-action.ts";
+import type { ClientName, Reader } from "../../protocol/user-action.ts";
 import type { ActionRecord, Model } from "../model.ts";
 import { PausedNote } from "../timeline/paused-note.tsx";
 import { begin, findRecord, found } from "./await-action.ts";
 import { ClientCard, type ClientChoice } from "./client-card.tsx";
+import { lastOperationOf } from "./last-operation.ts";
 import { WatchedRow } from "./watched-row.tsx";
 
 const KEY_DEFAULT = "greeting";
@@ -24,8 +25,15 @@ export function ClientsPanel({ model }: { readonly model: Model }) {
     return null;
   }
   const key = typedKey.value ?? model.scene.value?.watched?.key ?? KEY_DEFAULT;
+  const { history } = model;
+  const primaryRegion = model.scene.value?.primaryRegion ?? world.topology.primaryRegion;
   const regionOf = (choice: ClientChoice): string =>
-    regionFor(choice, world.topology, model.scene.value?.primaryRegion ?? world.topology.primaryRegion);
+    regionFor(choice, { topology: world.topology, primaryRegion, last: lastOperationOf(history.records, choice.name) });
+  const readerOf = (choice: ClientChoice): Reader => ({
+    client: choice.name,
+    region: regionOf(choice),
+    consistency: choice.consistency.peek(),
+  });
   const proposedValue = proposeValue(model.records.value);
   const watch = (): void => {
     if (model.scene.peek()?.watched?.key !== key) {
@@ -34,19 +42,18 @@ export function ClientsPanel({ model }: { readonly model: Model }) {
   };
   const read = (choice: ClientChoice): void => {
     watch();
-    const { name: client, consistency } = choice;
-    model.act({ kind: "get", client, region: regionOf(choice), key, consistency: consistency.peek() });
+    model.act({ kind: "get", key, ...readerOf(choice) });
   };
   const write = async (choice: ClientChoice, other: ClientChoice): Promise<void> => {
     watch();
     const { signal } = isGone.current;
     const value = choice.value.peek() ?? proposedValue;
     const act = { kind: "set", client: choice.name, region: regionOf(choice), key, value } as const;
-    choice.value.value = null;
-    const id = await begin(model, act, signal);
+    const id = await begin(model, other.follows.peek() ? { ...act, reader: readerOf(other) } : act, signal);
     const { outcome } = await found(() => findRecord(model, id)?.ended ?? null, signal);
-    if (other.follows.peek() && outcome.kind === "written") {
-      read(other);
+    // Only a value that was saved may give way to the next suggestion.
+    if (outcome.kind === "written" && choice.value.peek() === value) {
+      choice.value.value = null;
     }
   };
   const card = (choice: ClientChoice, other: ClientChoice) => (
@@ -55,7 +62,8 @@ export function ClientsPanel({ model }: { readonly model: Model }) {
       topology={world.topology}
       region={regionOf(choice)}
       proposedValue={proposedValue}
-      last={lastOf(model.records.value, choice.name)}
+      last={lastOperationOf(model.records.value, choice.name)}
+      history={history}
       onWrite={() => void write(choice, other).catch(() => {})}
       onRead={() => read(choice)}
     />
@@ -71,7 +79,7 @@ export function ClientsPanel({ model }: { readonly model: Model }) {
         {card(a, b)}
         {card(b, a)}
       </div>
-      {[a, b].some(({ name }) => lastOf(model.records.value, name)?.ended === null) ? (
+      {[a, b].some(({ name }) => lastOperationOf(model.records.value, name)?.ended === null) ? (
         <PausedNote model={model} />
       ) : null}
       <WatchedRow model={model} />
@@ -110,20 +118,18 @@ function KeyField({ typedKey, value, onEnter }: KeyFieldProps) {
   );
 }
 
-/** By default, a is in the primary region and b in the last other region, which is far away. */
-function regionFor({ name, region }: ClientChoice, topology: Topology, primaryRegion: string): string {
-  const regions = clientRegionsOf(topology);
-  const chosen = regions.find((one) => one === region.value);
-  const far = topology.regions.findLast((one) => one.region !== primaryRegion && one.datacenters.length > 0);
-  return chosen ?? (name === "a" ? primaryRegion : (far?.region ?? primaryRegion));
+interface Surroundings {
+  readonly topology: Topology;
+  readonly primaryRegion: string;
+  readonly last: ActionRecord | null;
 }
 
-function lastOf(records: readonly ActionRecord[], name: ClientName): ActionRecord | null {
-  return (
-    records.findLast(
-      ({ act }) => (act.kind === "set" || act.kind === "delete" || act.kind === "get") && act.client === name,
-    ) ?? null
-  );
+/** Unless the user has chosen, a client stays where it last called. At first a is in the primary region, and b far away. */
+function regionFor({ name, region }: ClientChoice, { topology, primaryRegion, last }: Surroundings): string {
+  const regions = clientRegionsOf(topology);
+  const wanted = region.value ?? (last !== null && "region" in last.act ? last.act.region : null);
+  const far = topology.regions.findLast((one) => one.region !== primaryRegion && one.datacenters.length > 0);
+  return regions.find((one) => one === wanted) ?? (name === "a" ? primaryRegion : (far?.region ?? primaryRegion));
 }
 
 function proposeValue(records: readonly ActionRecord[]): string {

@@ -1,31 +1,41 @@
 // The current value of one key in every region.
 import { placeOf } from "@kvorum/wan";
+import { labelOfWatched } from "../labels/data-labels.ts";
 import type { Model } from "../model.ts";
 import "./clients.css";
+
+const WITHOUT_VALUE = { pending: "asking…", silent: "no answer" } as const;
+const NOTES = { current: "", stale: " stale", lost: " lost", unknown: " unconfirmed" } as const;
 
 export function WatchedRow({ model }: { readonly model: Model }) {
   const watched = model.scene.value?.watched ?? null;
   if (watched === null) {
     return null;
   }
-  const newest = watched.values
-    .map(({ versionstamp }) => versionstamp ?? "")
-    .sort()
-    .at(-1);
   return (
     <div class="clients-watched">
       <h3>
         <code>{watched.key}</code> in every region, at this moment
       </h3>
       <dl>
-        {watched.values.map(({ region, value, versionstamp, isSilent }) => {
-          const isOld = !isSilent && (versionstamp ?? "") !== newest;
+        {watched.values.map(({ region, version }) => {
+          if (typeof version === "string") {
+            return (
+              <div key={region} class={`clients-${version}`}>
+                <dt>{placeOf(region)}</dt>
+                <dd>
+                  <em>{WITHOUT_VALUE[version]}</em>
+                </dd>
+              </div>
+            );
+          }
+          const label = labelOfWatched(version, watched, model.history);
           return (
-            <div key={region} class={isSilent ? "clients-silent" : isOld ? "clients-behind" : "clients-newest"}>
+            <div key={region} class={`clients-${label}`}>
               <dt>{placeOf(region)}</dt>
               <dd>
-                {isSilent ? <em>no answer</em> : (value ?? <em>nothing yet</em>)}
-                {isOld ? <small> stale</small> : null}
+                {version.value ?? <em>not found</em>}
+                <small>{NOTES[label]}</small>
               </dd>
             </div>
           );

@@ -2,26 +2,28 @@
 
 import { formatCount } from "@kvorum/base";
 import type { ColoredRegion } from "@kvorum/drawing";
-import type { DatabaseInfo } from "@kvorum/kv";
 import { useEffect, useState } from "preact/hooks";
-import type { EntryKey, ReadSource } from "../../protocol/api.ts";
+import type { DatabaseSummary, EntryKey, ReadSource } from "../../protocol/api.ts";
+import type { LostRange } from "../../protocol/key-version.ts";
 import { type QueryContext, useQuery } from "../api/use-query.ts";
 import { Pane } from "../shell/pane.tsx";
 import { EntryEditor, NewEntry } from "./entry-editor.tsx";
 import { EntryList } from "./entry-list.tsx";
 import { QueuePane } from "./queue-pane.tsx";
 import { RegionVersions } from "./region-versions.tsx";
+import { type DraftSlot, useDrafts } from "./use-drafts.ts";
 
 interface DatabaseViewProps {
   readonly context: QueryContext;
   readonly regions: readonly ColoredRegion[];
+  readonly lost: readonly LostRange[];
 }
 
 interface Scope extends ReadSource {
   readonly prefix: string;
 }
 
-export function DatabaseView({ context: outer, regions }: DatabaseViewProps) {
+export function DatabaseView({ context: outer, regions, lost }: DatabaseViewProps) {
   const [revision, setRevision] = useState(0);
   const [chosen, choose] = useState<Partial<Scope>>({});
   const [selected, select] = useState<EntryKey | "new" | null>(null);
@@ -29,8 +31,10 @@ export function DatabaseView({ context: outer, regions }: DatabaseViewProps) {
   const { data: databases = [] } = useQuery(context, "listDatabases", {});
   const scope: Scope = { database: "", region: null, prefix: "", ...chosen };
   const { database, region } = scope;
-  // Open the first database that has keys, but never switch under an open editor.
-  const first = databases.find(({ records }) => records > 0)?.name;
+  const slotOf = useDrafts();
+  const slotOfEntry = (id: string): DraftSlot => slotOf(`${id} ${database}`);
+  // Open the first lasting database that has keys, but never switch under an open editor.
+  const first = databases.find(({ records, isTemporary }) => records > 0 && !isTemporary)?.name;
   useEffect(() => {
     if (first !== undefined && selected === null) {
       choose((last) => ({ database: first, ...last }));
@@ -62,6 +66,7 @@ export function DatabaseView({ context: outer, regions }: DatabaseViewProps) {
             context={context}
             {...scope}
             selectedId={entry?.id}
+            isEdited={(id) => slotOfEntry(id).draft !== null}
             onSelect={select}
           />
           <QueuePane context={context} database={database} />
@@ -72,9 +77,22 @@ export function DatabaseView({ context: outer, regions }: DatabaseViewProps) {
               <p class="empty">Select an entry to edit it and to see its version in each region.</p>
             </Pane>
           )}
-          {selected === "new" && <NewEntry api={context.api} database={database} onCreated={onCreated} />}
-          {entry && <EntryEditor context={context} source={{ database, region }} entry={entry} onWritten={refresh} />}
-          {entry && <RegionVersions context={context} database={database} id={entry.id} regions={regions} />}
+          {selected === "new" && (
+            <NewEntry api={context.api} database={database} onCreated={onCreated} {...slotOf("new")} />
+          )}
+          {entry && (
+            <EntryEditor
+              context={context}
+              source={{ database, region }}
+              entry={entry}
+              lost={lost}
+              onWritten={refresh}
+              {...slotOfEntry(entry.id)}
+            />
+          )}
+          {entry && (
+            <RegionVersions context={context} database={database} id={entry.id} regions={regions} lost={lost} />
+          )}
         </div>
       </div>
     </>
@@ -83,13 +101,18 @@ export function DatabaseView({ context: outer, regions }: DatabaseViewProps) {
 
 interface ToolbarProps extends Pick<DatabaseViewProps, "regions"> {
   readonly scope: Scope;
-  readonly databases: readonly DatabaseInfo[];
+  readonly databases: readonly DatabaseSummary[];
   readonly onChange: (change: Partial<Scope>) => void;
   readonly onNew: () => void;
 }
 
 function Toolbar({ scope, databases, regions, onChange, onNew }: ToolbarProps) {
-  const sizes = new Map(databases.map(({ name, records }) => [name, ` · ${formatCount(records, "key")}`]));
+  const sizes = new Map(
+    databases.map(({ name, records, isTemporary }) => [
+      name,
+      ` · ${formatCount(records, "key")}${isTemporary ? " · temporary" : ""}`,
+    ]),
+  );
   return (
     <div class="data-toolbar">
       <label>

@@ -3,58 +3,79 @@
 import { formatCount } from "@kvorum/base";
 import { useState } from "preact/hooks";
 import type { EntryKey, ReadSource, ValueSummary, WriteResult } from "../../protocol/api.ts";
-import type { ApiClient } from "../api/api-client.ts";
+import { isLost, type LostRange } from "../../protocol/key-version.ts";
+import type { Failure } from "../../protocol/update.ts";
+import { type ApiClient, failureOf } from "../api/api-client.ts";
 import { type QueryContext, useQuery } from "../api/use-query.ts";
 import { Alert, Pane } from "../shell/pane.tsx";
 import { TypeTag } from "./type-tag.tsx";
+import type { DraftSlot } from "./use-drafts.ts";
 
 type Status =
   | WriteResult
   | { readonly kind: "idle" | "pending" | "confirm_delete" }
-  | { readonly kind: "failed"; readonly message: string };
+  | ({ readonly kind: "failed" } & Failure);
 
-interface Draft {
-  readonly text: string;
+/** A commit of this editor. `text` is null for a deletion. */
+interface Commit {
+  readonly text: string | null;
   readonly versionstamp: string;
 }
 
 const IDLE: Status = { kind: "idle" };
 
-interface EntryEditorProps {
+interface EntryEditorProps extends DraftSlot {
   readonly context: QueryContext;
   readonly source: ReadSource;
   readonly entry: EntryKey;
+  readonly lost: readonly LostRange[];
   readonly onWritten: () => void;
 }
 
-export function EntryEditor({ context, source, entry: { id, key }, onWritten }: EntryEditorProps) {
+export function EntryEditor({
+  context,
+  source,
+  entry: { id, key },
+  lost,
+  draft,
+  setDraft,
+  onWritten,
+}: EntryEditorProps) {
   const { data: stored, error } = useQuery(context, "getEntry", { ...source, id });
-  const [draft, setDraft] = useState<Draft | null>(null);
   const [status, setStatus] = useState<Status>(IDLE);
-  // After a commit the draft stays until a read has caught up with it.
-  const isReadBack = status.kind === "committed" && (!stored || stored.versionstamp >= status.versionstamp);
-  const shown = isReadBack ? stored : (draft ?? stored);
-  if (!shown) {
+  const [commit, setCommit] = useState<Commit | null>(null);
+  // A commit is shown until the source of the reads has caught up with it.
+  const isDiscarded = commit !== null && isLost(commit.versionstamp, lost);
+  const isBehind = commit !== null && !isDiscarded && stored != null && stored.versionstamp < commit.versionstamp;
+  const lag = isBehind && source.region !== null ? ` ${source.region} has not received it yet.` : "";
+  const shown = draft ?? (isBehind ? commit : stored);
+  if (shown?.text == null) {
     return (
       <Pane name="Entry" title={key} error={error}>
-        <p class="empty">{stored === null ? "This key does not exist." : "Loading…"}</p>
+        <p class="empty">
+          {shown === undefined ? "Loading…" : isBehind ? `Deleted.${lag}` : "This key does not exist."}
+        </p>
       </Pane>
     );
   }
   const { text, versionstamp } = shown;
   const seen = { database: source.database, id, versionstamp };
-  const update = (next: Draft | null, nextStatus: Status = IDLE): void => {
+  const update = (next: DraftSlot["draft"], nextStatus: Status = IDLE): void => {
     setDraft(next);
     setStatus(nextStatus);
   };
-  const write = async (call: Promise<WriteResult>): Promise<void> => {
-    setStatus({ kind: "pending" });
+  const write = async (call: Promise<WriteResult>, written: Commit["text"]): Promise<void> => {
+    update({ text, versionstamp }, { kind: "pending" });
     const result = await call.catch(failure);
-    update(result.kind === "committed" ? { text, versionstamp: result.versionstamp } : shown, result);
+    setStatus(result);
+    if (result.kind === "committed") {
+      setDraft(null);
+      setCommit({ text: written, versionstamp: result.versionstamp });
+    }
     onWritten();
   };
   const save = (allowTypeChanges: boolean) =>
-    write(context.api.call("updateEntry", { ...seen, text, allowTypeChanges }));
+    write(context.api.call("updateEntry", { ...seen, text, allowTypeChanges }), text);
   const isPending = status.kind === "pending";
   return (
     <Pane name="Entry" title={key} header={stored && <TypeAndSize {...stored} />} error={error}>
@@ -63,23 +84,31 @@ export function EntryEditor({ context, source, entry: { id, key }, onWritten }: 
         <StatusMessage
           status={status}
           onConfirmSave={() => save(true)}
-          onConfirmDelete={() => write(context.api.call("deleteEntry", seen))}
+          onConfirmDelete={() => write(context.api.call("deleteEntry", seen), null)}
         />
         <div class="entry-actions">
-          <button type="submit" disabled={isPending || text === stored?.text} onClick={() => save(false)}>
+          <button
+            type="submit"
+            disabled={isPending || draft === null || text === stored?.text}
+            onClick={() => save(false)}
+          >
             Save
           </button>
-          <button type="button" disabled={isPending || draft === null || isReadBack} onClick={() => update(null)}>
+          <button type="button" disabled={isPending || draft === null} onClick={() => update(null)}>
             Cancel
           </button>
           <span class="muted" role="status">
-            {status.kind === "committed" ? "Committed." : "Saving keeps any expiry."}
+            {status.kind === "committed"
+              ? isDiscarded
+                ? "Lost in a forced failover."
+                : `Committed.${lag}`
+              : "Saving keeps any expiry."}
           </span>
           <button
             type="button"
             class="bad push-right"
             disabled={isPending}
-            onClick={() => update(shown, { kind: "confirm_delete" })}
+            onClick={() => update({ text, versionstamp }, { kind: "confirm_delete" })}
           >
             Delete
           </button>
@@ -111,10 +140,12 @@ function StatusMessage({ status, onConfirmSave, onConfirmDelete }: StatusMessage
     case "committed":
       return null;
     case "failed":
-      return <Alert message={status.message} />;
+      return <Alert failure={status} />;
     case "conflict":
       return (
-        <Alert message="Nothing was written: the entry has changed since this version. Cancel discards your edit and reloads it." />
+        <p class="alert" role="alert">
+          Nothing was written: the entry has changed since this version. Cancel discards your edit and reloads it.
+        </p>
       );
     case "confirm_delete":
       return (
@@ -144,21 +175,23 @@ function StatusMessage({ status, onConfirmSave, onConfirmDelete }: StatusMessage
   }
 }
 
-interface NewEntryProps {
+interface NewEntryProps extends DraftSlot {
   readonly api: ApiClient;
   readonly database: string;
   readonly onCreated: (entry: EntryKey) => void;
 }
 
-export function NewEntry({ api, database, onCreated }: NewEntryProps) {
-  const [key, setKey] = useState("");
-  const [text, setText] = useState("");
+export function NewEntry({ api, database, draft, setDraft, onCreated }: NewEntryProps) {
+  const { key = "", text = "" } = draft ?? {};
+  const type = (typed: { readonly key: string; readonly text: string }): void =>
+    setDraft(typed.key === "" && typed.text === "" ? null : { ...typed, versionstamp: "" });
   const [status, setStatus] = useState<Status>(IDLE);
   const create = async (): Promise<void> => {
     setStatus({ kind: "pending" });
     const result = await api.call("createEntry", { database, key, text }).catch(failure);
     setStatus(result);
     if (result.kind === "committed") {
+      setDraft(null);
       onCreated(result.entry);
     }
   };
@@ -171,11 +204,15 @@ export function NewEntry({ api, database, onCreated }: NewEntryProps) {
           placeholder={'["users", 7]'}
           spellcheck={false}
           value={key}
-          onInput={(event) => setKey(event.currentTarget.value)}
+          onInput={(event) => type({ key: event.currentTarget.value, text })}
         />
-        <ValueInput text={text} isReadOnly={isPending} onInput={setText} />
-        {status.kind === "conflict" && <Alert message="Nothing was written: this key already exists." />}
-        {status.kind === "failed" && <Alert message={status.message} />}
+        <ValueInput text={text} isReadOnly={isPending} onInput={(typed) => type({ key, text: typed })} />
+        {status.kind === "conflict" && (
+          <p class="alert" role="alert">
+            Nothing was written: this key already exists.
+          </p>
+        )}
+        {status.kind === "failed" && <Alert failure={status} />}
         <div class="entry-actions">
           <button type="submit" disabled={isPending || key === "" || text === ""} onClick={create}>
             Create
@@ -211,6 +248,6 @@ function ValueInput({ text, isReadOnly, onInput }: ValueInputProps) {
   );
 }
 
-function failure({ message }: Error): Status {
-  return { kind: "failed", message };
+function failure(error: unknown): Status {
+  return { kind: "failed", ...failureOf(error) };
 }

@@ -1,5 +1,5 @@
 // One page of the entries under a key prefix.
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import type { EntryKey, EntrySummary, ReadSource } from "../../protocol/api.ts";
 import { type QueryContext, useQuery } from "../api/use-query.ts";
 import { Pane } from "../shell/pane.tsx";
@@ -7,6 +7,8 @@ import { TypeTag } from "./type-tag.tsx";
 
 interface Selection {
   readonly selectedId: string | undefined;
+  /** Whether an entry has an edit that is not saved. */
+  readonly isEdited: (id: string) => boolean;
   readonly onSelect: (entry: EntryKey) => void;
 }
 
@@ -25,6 +27,13 @@ export function EntryList({ context, database, region, prefix, ...selection }: E
     startId: starts.at(-1) ?? null,
   });
   const nextId = data?.nextId;
+  // The entries of a later page may all have been deleted.
+  const isPastEnd = data?.entries.length === 0 && starts.length > 0;
+  useEffect(() => {
+    if (isPastEnd) {
+      setStarts(starts.slice(0, -1));
+    }
+  }, [isPastEnd, starts]);
   const pager = (
     <>
       <span class="muted push-right">Page {starts.length + 1}</span>
@@ -39,7 +48,7 @@ export function EntryList({ context, database, region, prefix, ...selection }: E
   return (
     <Pane name="Entries" header={pager} error={error}>
       {data === undefined && error === undefined && <p class="empty">Loading…</p>}
-      {data?.entries.length === 0 && (
+      {data?.entries.length === 0 && !isPastEnd && (
         <p class="empty">No entries.{prefix !== "" && " A prefix matches whole key parts."}</p>
       )}
       {data && data.entries.length > 0 && <EntryTable entries={data.entries} {...selection} />}
@@ -47,7 +56,12 @@ export function EntryList({ context, database, region, prefix, ...selection }: E
   );
 }
 
-function EntryTable({ entries, selectedId, onSelect }: Selection & { readonly entries: readonly EntrySummary[] }) {
+function EntryTable({
+  entries,
+  selectedId,
+  isEdited,
+  onSelect,
+}: Selection & { readonly entries: readonly EntrySummary[] }) {
   return (
     <table class="data-table">
       <thead>
@@ -69,6 +83,7 @@ function EntryTable({ entries, selectedId, onSelect }: Selection & { readonly en
               <TypeTag type={type} />
             </td>
             <td>
+              {isEdited(id) && <span class="tag warning data-edited">edit not saved</span>}
               <code>{preview}</code>
             </td>
           </tr>

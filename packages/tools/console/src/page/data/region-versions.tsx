@@ -1,21 +1,23 @@
 // The version of one key in each region, compared with the leader's. Each region is polled by itself: one that is down delays no other.
 import { type ColoredRegion, RegionLabel } from "@kvorum/drawing";
-import type { EntryDetails } from "../../protocol/api.ts";
+import type { KeyVersion, LostRange } from "../../protocol/key-version.ts";
 import { type Query, type QueryContext, useQuery } from "../api/use-query.ts";
+import { labelOfValue } from "../labels/data-labels.ts";
 import { Pane } from "../shell/pane.tsx";
 
-type Version = Query<EntryDetails | null>;
+type Version = Query<KeyVersion>;
 
 interface RegionVersionsProps {
   readonly context: QueryContext;
   readonly database: string;
   readonly id: string;
   readonly regions: readonly ColoredRegion[];
+  readonly lost: readonly LostRange[];
 }
 
 export function RegionVersions(props: RegionVersionsProps) {
   const { context, database, id, regions } = props;
-  const leader = useQuery(context, "getEntry", { database, id, region: null });
+  const leader = useQuery(context, "getVersion", { database, id, region: null });
   return (
     <Pane name="Regions" header={<span class="muted">what an eventual read returns</span>}>
       <table class="data-table">
@@ -43,12 +45,13 @@ function RegionRow({
   regions,
   region,
   leader,
+  lost,
 }: RegionVersionsProps & { readonly region: string; readonly leader: Version }) {
-  const local = useQuery(context, "getEntry", { database, id, region });
-  const state = stateOf({ local, leader });
+  const local = useQuery(context, "getVersion", { database, id, region });
+  const state = stateOf({ local, leader }, lost);
   const entry = state === "unreachable" ? undefined : local.data;
   return (
-    <tr title={local.error ?? entry?.preview}>
+    <tr title={local.error?.message ?? entry?.value ?? undefined}>
       <td>
         <RegionLabel colors={regions} region={region} />
       </td>
@@ -56,11 +59,11 @@ function RegionRow({
         <span class={`tag ${TAG_CLASSES[state]}`}>{state}</span>
       </td>
       <td>
-        <code>{entry === null ? "absent" : entry?.versionstamp}</code>
-        {state === "stale" && entry && (
+        <code>{entry && (entry.versionstamp ?? "absent")}</code>
+        {(state === "stale" || state === "lost") && entry?.value && (
           <>
             <br />
-            <code class="muted">{entry.preview}</code>
+            <code class="muted">{entry.value}</code>
           </>
         )}
       </td>
@@ -68,17 +71,17 @@ function RegionRow({
   );
 }
 
-const TAG_CLASSES = { current: "success", stale: "warning", unreachable: "danger", unknown: "" };
+const TAG_CLASSES = { current: "success", stale: "warning", lost: "danger", unreachable: "danger", unknown: "" };
 
-function stateOf({ local, leader }: Readonly<Record<"local" | "leader", Version>>): keyof typeof TAG_CLASSES {
+function stateOf(
+  { local, leader }: Readonly<Record<"local" | "leader", Version>>,
+  lost: readonly LostRange[],
+): keyof typeof TAG_CLASSES {
   if (local.error !== undefined) {
     return "unreachable";
   }
-  if (local.data === undefined || leader.data === undefined || leader.error !== undefined) {
-    return "unknown";
-  }
-  // The region may have been polled after the leader, and so be ahead.
-  const isCurrent =
-    local.data && leader.data ? local.data.versionstamp >= leader.data.versionstamp : local.data === leader.data;
-  return isCurrent ? "current" : "stale";
+  // After a failed poll, the leader's last answer can still show that a region is stale.
+  const known = leader.data === undefined ? [] : [leader.data];
+  const latest = leader.error === undefined ? (leader.data ?? null) : null;
+  return local.data === undefined ? "unknown" : labelOfValue(local.data, { known, latest, lost });
 }

@@ -6,7 +6,7 @@ import type { Model } from "../model.ts";
 import { type ActiveFault, activeFaults, healAll } from "./active-faults.ts";
 import { type FaultNotice, faultNotice } from "./fault-notice.ts";
 
-/** More would cover the map, so they are collapsed. */
+/** More would take the space of the map, so they are collapsed. */
 const SEEN_MAX = 2;
 
 export function FaultList({ model, scene }: { readonly model: Model; readonly scene: Scene }) {
@@ -16,9 +16,11 @@ export function FaultList({ model, scene }: { readonly model: Model; readonly sc
       model.act({ kind: "fault", action });
     }
   };
-  const [readId, setReadId] = useState<number | null>(null);
+  // A rewind sends a new world, in which another action may get the same id.
+  const world = model.world.value;
+  const [dismissed, dismiss] = useState<{ readonly world: typeof world; readonly id: number } | null>(null);
   const latest = faultNotice(model.records.value, model.events.value);
-  const notice = latest?.id === readId ? null : latest;
+  const notice = dismissed?.world === world && dismissed.id === latest?.id ? null : latest;
   return (
     <section class="faults" aria-label="Active faults">
       {broken.length === 0 ? (
@@ -42,7 +44,9 @@ export function FaultList({ model, scene }: { readonly model: Model; readonly sc
           )}
         </>
       )}
-      <div role="status">{notice === null ? null : <Notice {...notice} onRead={() => setReadId(notice.id)} />}</div>
+      <div role="status">
+        {notice === null ? null : <Notice {...notice} onRead={() => dismiss({ world, id: notice.id })} />}
+      </div>
     </section>
   );
 }

@@ -1,7 +1,6 @@
 import { parseRegion } from "@kvorum/base";
 import { expect, test } from "vitest";
-import type { ActionRecord } from "../model.ts";
-import { faultRecord } from "../testing/action-records.ts";
+import { faultRecord, writeRecord } from "../testing/action-records.ts";
 import { faultNotice } from "./fault-notice.ts";
 
 const FORCED = { kind: "failover", to: parseRegion("europe-west3"), force: true } as const;
@@ -10,13 +9,7 @@ test("faultNotice: counts the writes that a forced failover lost, and names thei
   const lost = { commits: 2, versionstamps: ["0001", "0002"] };
   const record = faultRecord(FORCED, { kind: "failed_over", epoch: 2, lost });
   const kept = { kind: "branch_kept", atMs: 9_000, datacenter: "us-east4-a", branch: "epoch-1", entries: 2 } as const;
-  const written = { kind: "written", versionstamp: "0001", datacentersDurable: 2, legs: [] } as const;
-  const write: ActionRecord = {
-    id: 0,
-    atMs: 900,
-    act: { kind: "set", client: "a", region: "us-east4", key: "cart", value: "one" },
-    ended: { atMs: 903, outcome: written },
-  };
+  const write = writeRecord({ value: "one", versionstamp: "0001", position: "0001" }, 903);
   expect(faultNotice([write, record], [kept])).toEqual({
     id: record.id,
     severity: "bad",

@@ -89,7 +89,7 @@ function failoverNotice(
 function wroteAt(versionstamp: string, records: readonly ActionRecord[]): string | null {
   const writer = records.find(({ ended }) => {
     const outcome = ended?.outcome;
-    return outcome?.kind === "written" && outcome.versionstamp === versionstamp;
+    return outcome?.kind === "written" && outcome.version.position === versionstamp;
   });
   switch (writer?.act.kind) {
     case "set":

@@ -24,6 +24,12 @@ test("headlineOf: without a leader, writes are unavailable", () => {
   expect(headlineOf({ ...SCENE, leader: null })).toBe("Writes are unavailable: Virginia has no leader.");
 });
 
+test("headlineOf: a leader without the region lease takes no writes", () => {
+  const fenced = { ...SCENE, isFenced: true };
+  expect(headlineOf(fenced)).toMatch(/^Writes are unavailable: Virginia does not reach/);
+  expect(behindOf(fenced, "us-east4")).toEqual({ description: "refuses writes", isMuch: true });
+});
+
 test("behindOf: a deliberate delay is named, unless the region is further behind", () => {
   const labelAt = (ageMs: number) =>
     behindOf({ ...SCENE, regions: SCENE.regions.map((one) => ({ ...one, ageMs, delayMs: 8_000 })) }, "asia-southeast1");

@@ -54,7 +54,7 @@ export function behindOf(scene: Scene, region: string): Behind {
   if (region === scene.primaryRegion) {
     return scene.leader === null
       ? { description: hasSilentVoter(scene) ? "leader unknown" : "no leader", isMuch: true }
-      : { description: "takes the writes", isMuch: false };
+      : { description: scene.isFenced ? "refuses writes" : "takes the writes", isMuch: scene.isFenced };
   }
   if (found === undefined || found.ageMs === null) {
     return { description: "lag unknown", isMuch: true };
@@ -88,6 +88,9 @@ export function headlineOf(scene: Scene | null): string {
   }
   if (scene.leader === null) {
     return `Writes are unavailable: ${primary} has no leader.`;
+  }
+  if (scene.isFenced) {
+    return `Writes are unavailable: ${primary} does not reach a majority of the regions.`;
   }
   const others = scene.regions.map(({ region }) => region).filter((region) => region !== scene.primaryRegion);
   const served = others.filter((region) =>

@@ -60,6 +60,11 @@ export class LessonRunner {
     this.#answer.value = { chosen };
   }
 
+  /** Ends the lesson without an action, since its cluster has been replaced. */
+  abandon(): void {
+    this.#left.abort();
+  }
+
   /** Allowed at any time. Resolves when all faults are healed. */
   async leave(): Promise<void> {
     this.#left.abort();

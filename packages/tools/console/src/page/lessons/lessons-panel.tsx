@@ -20,8 +20,16 @@ export function LessonsPanel({ model }: { readonly model: Model }) {
     leave();
     play.value = new LessonRunner(lesson, model, inOrder.current);
   };
-  useEffect(() => leave, []);
   const world = model.world.value;
+  // A lesson names the regions of its cluster.
+  useEffect(
+    () => () => {
+      play.peek()?.abandon();
+      play.value = null;
+      inOrder.current = Promise.resolve();
+    },
+    [world?.serial],
+  );
   if (world === null) {
     return null;
   }

@@ -2,6 +2,7 @@
 
 import type { SceneDatacenter } from "../../protocol/scene.ts";
 import type { ActionOutcome, Event } from "../../protocol/update.ts";
+import { labelOfRead } from "../labels/data-labels.ts";
 import type { ActionRecord, Model } from "../model.ts";
 import type { LessonRegions } from "./lesson-regions.ts";
 
@@ -53,12 +54,13 @@ export class Observations {
 
   /** The current result of an eventual read of the lesson's key in a region; null if absent or unreachable. */
   valueIn({ region }: { readonly region: string }): string | null {
-    return this.#model.scene.value?.watched?.values.find((one) => one.region === region)?.value ?? null;
+    const version = this.#model.scene.value?.watched?.values.find((one) => one.region === region)?.version;
+    return typeof version === "object" ? version.value : null;
   }
 
   isEverywhere(value: string): boolean {
     const values = this.#model.scene.value?.watched?.values ?? [];
-    return values.length > 0 && values.every((one) => one.value === value);
+    return values.length > 0 && values.every((one) => this.valueIn(one) === value);
   }
 
   noteRecord(name: string, id: number): void {
@@ -96,8 +98,14 @@ export class Observations {
   }
 
   tookMs(name: string): number {
-    const { atMs, ended } = this.record(name);
-    return ended.atMs - atMs;
+    return this.record(name).ended.tookMs;
+  }
+
+  /** The write that a read is known to have missed, and how long before the answer it was committed. */
+  missedBy(name: string): { readonly value: string | null; readonly beforeMs: number } | null {
+    const record = this.record(name);
+    const missed = labelOfRead(record, this.#model.history)?.missed ?? null;
+    return missed && { value: missed.value, beforeMs: record.ended.atMs - missed.committedAtMs };
   }
 
   /** Null if the outcome is of another kind. */

@@ -76,11 +76,12 @@ function saveAndLook({ cast: { near } }: Observations): Step {
     ],
     narration: (seen) => {
       const answer = seen.outcome("look", "read");
+      const missed = seen.missedBy("look");
       const isOld = answer?.value === "draft 1";
       return {
         correctChoice: answer?.value === "draft 2" ? 0 : isOld ? 1 : null,
         description: [
-          `Your page showed *${answer?.value ?? "nothing"}*${answer?.missed == null ? "" : `, ${formatRoughMs(answer.missed.committedBeforeMs)} after “${answer.missed.value ?? "nothing"}” had been committed`}.`,
+          `Your page showed *${answer?.value ?? "nothing"}*${missed === null ? "" : `, ${formatRoughMs(missed.beforeMs)} after “${missed.value ?? "nothing"}” had been committed`}.`,
           ...(isOld
             ? ["You would save again, or write to support. Nothing was lost, and still something is wrong."]
             : []),

@@ -28,7 +28,7 @@ function copies({ cast: { home, far } }: Observations): Step {
     moves: [
       write("blue", "blue", { client: "a", at: home, key: KEY }),
       untilEverywhere("blue"),
-      // Warm-up: the first read includes connection setup, which would distort the next step.
+      // Opens the reader's client, which would otherwise give green time to arrive.
       read("acquainted", "eventual", { client: "b", at: far, key: KEY }),
     ],
     narration: (seen) => {
@@ -87,18 +87,21 @@ function explainRace(seen: Observations): Explanation {
     };
   }
   const took = `${far.name} answered *${answer.value ?? "nothing"}* in *${formatRoughMs(seen.tookMs("race"))}*`;
-  if (answer.missed === null) {
+  const missed = seen.missedBy("race");
+  if (missed === null) {
     return {
       correctChoice: answer.value === "green" ? 0 : answer.value === "blue" ? 1 : null,
-      description: [`${took}, and nothing newer had been committed that it did not show.`],
+      description: [`${took}.`],
     };
   }
   return {
     correctChoice: answer.value === "blue" ? 1 : null,
     description: [
-      `${took}, from its own replica. *${answer.missed.value ?? "The deletion"}* had been committed ${formatRoughMs(answer.missed.committedBeforeMs)} before, in ${home.name}.`,
+      `${took}, from its own replica. *${missed.value ?? "The deletion"}* had been committed ${formatRoughMs(missed.beforeMs)} before, in ${home.name}.`,
       "That is a *stale read*: an answer that was true a moment ago. Nothing is broken. Replication takes time, and this reader was faster.",
-      ...(seen.isTimeVirtual ? ["The simulation is paused: on the map, green is on its way."] : []),
+      ...(seen.isTimeVirtual && seen.valueIn(far) === "blue"
+        ? [`The simulation is paused before green has reached ${far.name}.`]
+        : []),
     ],
   };
 }

@@ -19,6 +19,7 @@ export interface FieldClock {
 }
 
 interface OperationPath extends Dot {
+  readonly sentAtMs: number;
   readonly departsAtMs: number;
   readonly flightMs: number;
   travelled: number;
@@ -55,7 +56,7 @@ export class FlowField {
       const flightMs = isLost ? FLIGHT_MS_LOST : Math.max(FLIGHT_MS_MIN, arrivesAtMs - sentAtMs);
       const departsAtMs = sentAtMs + this.#delayMs;
       const travelled = isRunning ? 0 : (atMs - sentAtMs) / flightMs;
-      this.#travellingDots.push({ kind, from, to, messages, isLost, departsAtMs, flightMs, travelled });
+      this.#travellingDots.push({ kind, from, to, messages, isLost, sentAtMs, departsAtMs, flightMs, travelled });
     }
   }
 
@@ -63,9 +64,12 @@ export class FlowField {
   advance(clock: FieldClock, elapsedMs: number): void {
     const passedMs = Math.max(0, clock.atMs - this.#clockMs);
     this.#clockMs = clock.atMs;
-    const stepMs = clock.isRunning ? Math.min(passedMs, elapsedMs * SPEED_MAX) : passedMs;
+    const stepMs = Math.min(passedMs, elapsedMs * SPEED_MAX);
     for (const dot of this.#travellingDots) {
-      if (dot.departsAtMs <= clock.atMs) {
+      if (!clock.isRunning) {
+        // Also a dot whose departure was delayed: it would stay invisible during the pause.
+        dot.travelled = Math.max(0, clock.atMs - dot.sentAtMs) / dot.flightMs;
+      } else if (dot.departsAtMs <= clock.atMs) {
         dot.travelled += stepMs / dot.flightMs;
       }
     }

@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import type { Leg } from "../../protocol/update.ts";
-import type { ClientName } from "../../protocol/user-action.ts";
-import type { ActionRecord } from "../model.ts";
+import { readRecord, versionOf, writeRecord } from "../testing/action-records.ts";
 import { TOPOLOGY } from "../testing/staged-updates.ts";
 import { latestPaths, showLegs } from "./latest-paths.ts";
 import { layoutMap } from "./map-layout.ts";
@@ -12,17 +11,15 @@ const LEGS: readonly Leg[] = [
   { from: "us-east4-a", to: "asia-southeast1-a", what: "answers", sentAtMs: 1_112, arrivedAtMs: 1_222 },
 ];
 
-function written(id: number, client: ClientName, legs: readonly Leg[]): ActionRecord {
-  const outcome = { kind: "written", versionstamp: "00", datacentersDurable: 2, legs } as const;
-  const act = { kind: "set", client, region: "asia-southeast1", key: "k", value: "v" } as const;
-  return { id, atMs: 1_000, act, ended: { atMs: 1_230, outcome } };
-}
-
-test("latestPaths: each client's last operation with a known path", () => {
-  const underWay = { ...written(4, "a", LEGS), ended: null };
-  const records = [written(1, "b", LEGS), written(2, "a", LEGS), written(3, "a", []), underWay];
-  expect(latestPaths(records).map(({ id }) => id)).toEqual([2, 1]);
-  expect(latestPaths([])).toEqual([]);
+test("latestPaths: each client's last operation, and none while that has no path", () => {
+  const write = { ...writeRecord(versionOf("v2", { index: 2 }), 900), legs: LEGS };
+  const read = { ...readRecord(versionOf("v1", { index: 1 }), 1_300), legs: LEGS };
+  expect(latestPaths({ records: [write, read], lost: [] })).toMatchObject([
+    { client: "a", warning: null },
+    { client: "b", warning: "stale" },
+  ]);
+  const inFlight = { id: 2_000, atMs: 2_000, act: write.act, ended: null };
+  expect(latestPaths({ records: [write, inFlight], lost: [] })).toEqual([]);
 });
 
 test("showLegs: legs are drawn in sequence, and a WAN leg shows its duration and direction", () => {

@@ -4,7 +4,9 @@ import { formatRoughMs } from "@kvorum/base";
 import type { Arc, Point } from "@kvorum/drawing";
 import type { Leg } from "../../protocol/update.ts";
 import type { ClientName } from "../../protocol/user-action.ts";
-import type { ActionRecord } from "../model.ts";
+import { lastOperationOf } from "../clients/last-operation.ts";
+import { labelOfRead, labelOfWrite } from "../labels/data-labels.ts";
+import type { History } from "../model.ts";
 import { findPath, findRegion } from "./find-path.ts";
 import type { MapLayout } from "./map-layout.ts";
 
@@ -13,6 +15,8 @@ export interface OperationPath {
   readonly id: number;
   readonly client: ClientName;
   readonly legs: readonly Leg[];
+  /** Null unless its value is known to be one of these. */
+  readonly warning: "stale" | "lost" | null;
 }
 
 export interface ShownLeg {
@@ -26,19 +30,16 @@ export interface ShownLeg {
 
 const CLIENTS: readonly ClientName[] = ["a", "b"];
 
-/** One path per client that has an operation with a known path. */
-export function latestPaths(records: readonly ActionRecord[]): readonly OperationPath[] {
+/** The path of each client's last operation, once it is known. */
+export function latestPaths(history: History): readonly OperationPath[] {
   return CLIENTS.flatMap((client) => {
-    const last = records.findLast(
-      (record) => "client" in record.act && record.act.client === client && legsOf(record).length > 0,
-    );
-    return last === undefined ? [] : [{ id: last.id, client, legs: legsOf(last) }];
+    const last = lastOperationOf(history.records, client);
+    if (last?.legs === undefined) {
+      return [];
+    }
+    const label = labelOfRead(last, history)?.label ?? labelOfWrite(last, history);
+    return { id: last.id, client, legs: last.legs, warning: label === "stale" || label === "lost" ? label : null };
   });
-}
-
-function legsOf({ ended }: ActionRecord): readonly Leg[] {
-  const outcome = ended?.outcome;
-  return outcome?.kind === "read" || outcome?.kind === "written" ? outcome.legs : [];
 }
 
 /** Labels are near the start of a leg, so that those of request and response do not overlap. */

@@ -14,6 +14,7 @@ import { layoutMap, type MapLayout, type PlacedLink } from "./map-layout.ts";
 import { MapPaths } from "./map-paths.tsx";
 import { MapPlaces } from "./map-places.tsx";
 import "./map.css";
+import { useMedia } from "../hooks/use-media.ts";
 import { useSize } from "../hooks/use-size.ts";
 import { ROLE_HINTS, ROLE_LABELS } from "../labels/place-labels.ts";
 import { DatacenterMark } from "./datacenter-mark.tsx";
@@ -57,30 +58,28 @@ export function MapPanel({ model, topology, roundTripsMs, scene, openMenu, child
     setHidden(new Set(hidden.has(flowStyle) ? [...hidden].filter((one) => one !== flowStyle) : [...hidden, flowStyle]));
   return (
     <section class="map" aria-label="Map of the cluster">
-      <div class="map-stage">
-        <div class="map-frame" ref={frame}>
-          {size === null ? null : (
-            <>
-              <MapBackground layout={layout} topology={topology} scene={scene} seriesOf={seriesOf} />
-              <MapPaths model={model} layout={layout} />
-              {isStill ? (
-                <FlowCounts model={model} layout={layout} hidden={kinds} />
-              ) : (
-                <FlowCanvas model={model} layout={layout} hidden={kinds} />
-              )}
-              <MapPlaces
-                layout={layout}
-                topology={topology}
-                roundTripsMs={roundTripsMs}
-                scene={scene}
-                seriesOf={seriesOf}
-                openMenu={openMenu}
-              />
-            </>
-          )}
-        </div>
-        {children}
+      <div class="map-frame" ref={frame}>
+        {size === null ? null : (
+          <>
+            <MapBackground layout={layout} topology={topology} scene={scene} seriesOf={seriesOf} />
+            <MapPaths model={model} layout={layout} />
+            {isStill ? (
+              <FlowCounts model={model} layout={layout} hidden={kinds} />
+            ) : (
+              <FlowCanvas model={model} layout={layout} hidden={kinds} />
+            )}
+            <MapPlaces
+              layout={layout}
+              topology={topology}
+              roundTripsMs={roundTripsMs}
+              scene={scene}
+              seriesOf={seriesOf}
+              openMenu={openMenu}
+            />
+          </>
+        )}
       </div>
+      {children}
       <div class="map-below">
         <MapLegend
           hasClientRegions={layout.clientRegions.some(({ isDrawn }) => isDrawn)}
@@ -123,18 +122,6 @@ function useClientRegionsInUse(model: Model, { clientRegions }: Topology, scene:
   return clientRegions.filter(
     (region) => senders.has(region) || acted.has(region) || linkFaultAt(scene, region) !== null,
   );
-}
-
-/** Tracks a media query, such as prefers-reduced-motion. */
-function useMedia(query: string): boolean {
-  const [matches, setMatches] = useState(() => matchMedia(query).matches);
-  useEffect(() => {
-    const media = matchMedia(query);
-    const hear = (): void => setMatches(media.matches);
-    media.addEventListener("change", hear);
-    return () => media.removeEventListener("change", hear);
-  }, [query]);
-  return matches;
 }
 
 interface MapGroundProps {

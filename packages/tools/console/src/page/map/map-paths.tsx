@@ -1,5 +1,4 @@
 // Draws the paths of the clients' latest operations.
-import { computed } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import type { ClientName } from "../../protocol/user-action.ts";
 import type { Model } from "../model.ts";
@@ -7,7 +6,7 @@ import { latestPaths, type OperationPath, showLegs } from "./latest-paths.ts";
 import type { MapLayout } from "./map-layout.ts";
 
 export function MapPaths({ model, layout }: { readonly model: Model; readonly layout: MapLayout }) {
-  const operationPaths = useMemo(() => computed(() => latestPaths(model.records.value)), [model]).value;
+  const operationPaths = latestPaths(model.history);
   return (
     <svg class="map-way" viewBox={`0 0 ${layout.width} ${layout.height}`} aria-hidden="true">
       {operationPaths.map((operationPath) => (
@@ -48,7 +47,7 @@ function Path({ operationPath, layout }: { readonly operationPath: OperationPath
       )}
       {start === undefined ? null : (
         <g transform={`translate(${start.x + CLIENT_ASIDE_PX[operationPath.client]} ${start.y})`}>
-          <circle r="7" />
+          <circle r="7" class={operationPath.warning === null ? undefined : `map-${operationPath.warning}`} />
           <text class="map-client" y="4" text-anchor="middle">
             {operationPath.client.toUpperCase()}
           </text>

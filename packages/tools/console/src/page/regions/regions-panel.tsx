@@ -12,7 +12,7 @@ export function RegionsPanel({ model }: { readonly model: Model }) {
   const scene = model.scene.value;
   const sample = model.samples.value.at(-1);
   if (world === null || scene === null) {
-    return <p class="regions-note">Asking the datacenters…</p>;
+    return model.state.value === "connected" ? <p class="regions-note">Asking the datacenters…</p> : null;
   }
   return (
     <section class="regions">

@@ -12,7 +12,8 @@ import {
 } from "@kvorum/drawing";
 import { useState } from "preact/hooks";
 import type { ProfileOverview, RequestOverview } from "../../protocol/api.ts";
-import type { ApiClient } from "../api/api-client.ts";
+import type { Failure } from "../../protocol/update.ts";
+import { type ApiClient, failureOf } from "../api/api-client.ts";
 import { type QueryContext, useQuery } from "../api/use-query.ts";
 import { Alert, Pane } from "../shell/pane.tsx";
 
@@ -23,7 +24,7 @@ export function RequestsView({ context, colors: clusterColors }: RegionColors & 
   const colors = [...clusterColors, ...others.map((region) => ({ region, datacenters: [] }))];
   return (
     <>
-      <Alert message={error} />
+      <Alert failure={error} />
       {profile === null && (
         <div class="requests-intro">
           <h2>Profile your application's requests</h2>
@@ -171,7 +172,7 @@ function filterRequests(requests: readonly RequestOverview[], filter: RequestFil
 /** Starts a search for races in the requests so far, and shows its result. */
 function RacesPane({ context }: { readonly context: QueryContext }) {
   const [revision, setRevision] = useState(0);
-  const [startError, setStartError] = useState<string>();
+  const [startError, setStartError] = useState<Failure>();
   const [isHidden, hide] = useState(false);
   const { data: search } = useQuery({ ...context, revision }, "getRaces", {});
   if (!search) {
@@ -179,12 +180,7 @@ function RacesPane({ context }: { readonly context: QueryContext }) {
   }
   const start = async (): Promise<void> => {
     hide(false);
-    setStartError(
-      await context.api.call("findRaces", {}).then(
-        () => undefined,
-        (error: Error) => error.message,
-      ),
-    );
+    setStartError(await context.api.call("findRaces", {}).then(() => undefined, failureOf));
     setRevision(revision + 1);
   };
   const header = (
@@ -204,7 +200,11 @@ function RacesPane({ context }: { readonly context: QueryContext }) {
   );
   return (
     <div class="pane-grid requests-races">
-      <Pane name="Races" header={header} error={search.kind === "failed" ? search.message : startError}>
+      <Pane
+        name="Races"
+        header={header}
+        error={search.kind === "failed" ? { code: "internal", message: search.message } : startError}
+      >
         {search.kind === "done" && !isHidden && <RaceFindings view={search.view} />}
       </Pane>
     </div>

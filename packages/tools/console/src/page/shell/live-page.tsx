@@ -1,4 +1,5 @@
 // The console of a running cluster: its three views. All stay mounted, so a draft or a lesson survives a look at another view.
+import { useComputed } from "@preact/signals";
 import { useState } from "preact/hooks";
 import type { ApiClient } from "../api/api-client.ts";
 import type { QueryContext } from "../api/use-query.ts";
@@ -29,7 +30,12 @@ export function LivePage({ model, api, defaultView }: LivePageProps) {
     history.replaceState(name, "");
     setView(name);
   };
-  const contextOf = (name: View): QueryContext => ({ api, mode: name === view ? "poll" : "paused" });
+  // During an outage the header speaks for every view.
+  const contextOf = (name: View): QueryContext => ({
+    api,
+    mode: name === view && model.state.value === "connected" ? "poll" : "paused",
+  });
+  const lost = useComputed(() => model.scene.value?.lost ?? []);
   const regions = model.world.value?.topology.regions ?? [];
   return (
     <div class={view === "Cluster" ? "shell-frame" : "view-frame"}>
@@ -46,7 +52,7 @@ export function LivePage({ model, api, defaultView }: LivePageProps) {
         <RequestsView context={contextOf("Requests")} colors={regions} />
       </main>
       <main class="view" hidden={view !== "Data"}>
-        <DatabaseView context={contextOf("Data")} regions={regions} />
+        <DatabaseView context={contextOf("Data")} regions={regions} lost={lost.value} />
       </main>
       <ClusterView model={model} isHidden={view !== "Cluster"} firstTab={REGIONS_TAB} />
     </div>

@@ -16,13 +16,19 @@ import "./controls.css";
 import "./shell.css";
 import type { Topology } from "@kvorum/wan";
 import type { Scene } from "../../protocol/scene.ts";
-import { SideTabs, type Tab } from "./side-tabs.tsx";
+import { useMedia } from "../hooks/use-media.ts";
+import { CONNECTION_TEXTS } from "../labels/failure-text.ts";
+import { ResetForm } from "../session/reset-form.tsx";
+import { isAtLimit, TimeLimit } from "../session/time-limit.tsx";
+import { CLIENTS_TAB, SideTabs, TABS, type Tab } from "./side-tabs.tsx";
 
 /** The playground has only this view. */
 export function Page({ model }: { readonly model: Model }) {
   return (
     <div class="shell-frame">
-      <PageHeader model={model} hasSkipLink />
+      <PageHeader model={model} hasSkipLink>
+        <ResetForm model={model} />
+      </PageHeader>
       <ClusterView model={model} />
     </div>
   );
@@ -36,7 +42,7 @@ interface PageHeaderProps {
 
 export function PageHeader({ model, hasSkipLink, children }: PageHeaderProps) {
   const world = model.world.value;
-  const known = model.scene.value;
+  const outage = outageText(model);
   return (
     <>
       <a class="skip" href="#clients" hidden={!hasSkipLink}>
@@ -48,12 +54,24 @@ export function PageHeader({ model, hasSkipLink, children }: PageHeaderProps) {
         </p>
         {children}
         <div role="status">
-          <h1>{headlineOf(known)}</h1>
+          <h1 class={outage === null ? undefined : "shell-outage"}>{outage ?? headlineOf(model.scene.value)}</h1>
         </div>
         <Notices model={model} />
       </header>
     </>
   );
+}
+
+/** Null while the page is connected to a cluster that runs. */
+function outageText({ state, world, scene }: Model): string | null {
+  if (state.value === "connected") {
+    return null;
+  }
+  const text =
+    state.value === "stopped"
+      ? `The cluster is stopped. Start it with ${world.value?.startCommand}.`
+      : CONNECTION_TEXTS[state.value];
+  return scene.value === null ? text : `${text} The data below is old.`;
 }
 
 interface ClusterViewProps {
@@ -68,6 +86,14 @@ export function ClusterView({ model, isHidden = false, firstTab }: ClusterViewPr
   const known = model.scene.value;
   const scene = known ?? (world === null ? null : startingScene(world.topology));
   const [asked, setAsked] = useState<{ readonly target: Target; readonly opener: HTMLElement } | null>(null);
+  // One column has space for either the clients or a side panel on its first screen.
+  const isNarrow = useMedia("(width < 62rem)");
+  const tabs = [...(isNarrow ? [CLIENTS_TAB] : []), ...(firstTab === undefined ? [] : [firstTab]), ...TABS];
+  const [chosenId, choose] = useState<string | null>(null);
+  const chosen = Math.max(
+    0,
+    tabs.findIndex(({ id }) => id === chosenId),
+  );
   return (
     <>
       <main class="shell" hidden={isHidden}>
@@ -82,14 +108,14 @@ export function ClusterView({ model, isHidden = false, firstTab }: ClusterViewPr
               scene={scene}
               openMenu={(target, opener) => setAsked({ target, opener })}
             >
-              <FaultList model={model} scene={scene} />
+              {model.state.value === "stopped" ? null : <FaultList model={model} scene={scene} />}
             </MapPanel>
           )}
         </div>
-        <div class="shell-clients" id="clients" tabIndex={-1}>
+        <div class="shell-clients" id="clients" tabIndex={-1} hidden={isNarrow && tabs[chosen] !== CLIENTS_TAB}>
           <ClientsPanel model={model} />
         </div>
-        <SideTabs model={model} firstTab={firstTab} />
+        <SideTabs model={model} tabs={tabs} chosen={chosen} onChoose={({ id }) => choose(id)} />
         <div class="shell-time">
           <TimelinePanel model={model} />
         </div>
@@ -113,6 +139,7 @@ function startingScene({ primaryRegion, regions }: Topology): Scene {
   return {
     atMs: 0,
     leader: null,
+    isFenced: false,
     term: 0,
     epoch: 0,
     primaryRegion,
@@ -128,6 +155,7 @@ function startingScene({ primaryRegion, regions }: Topology): Scene {
     ),
     regions: regions.map(({ region }) => ({ region, ...unknown })),
     links: [],
+    lost: [],
     watched: null,
     run: null,
   };
@@ -145,6 +173,7 @@ function Notices({ model }: { readonly model: Model }) {
           <progress max={time.way.toMs} value={time.way.atMs} aria-hidden="true" />
         </p>
       )}
+      {time !== null && isAtLimit(time) ? <TimeLimit model={model} /> : null}
       {notice === null ? null : (
         <p>
           {notice}{" "}

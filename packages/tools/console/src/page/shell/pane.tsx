@@ -1,5 +1,7 @@
 // A titled card whose content scrolls, and the error message that may head it.
 import type { ComponentChildren } from "preact";
+import type { Failure } from "../../protocol/update.ts";
+import { FailureMessage } from "./failure-message.tsx";
 
 interface PaneProps {
   /** The accessible name, and the default title. */
@@ -7,7 +9,7 @@ interface PaneProps {
   readonly title?: string | undefined;
   /** Shown beside the title. */
   readonly header?: ComponentChildren;
-  readonly error?: string | undefined;
+  readonly error?: Failure | undefined;
   readonly children: ComponentChildren;
 }
 
@@ -18,7 +20,7 @@ export function Pane({ name, title = name, header, error, children }: PaneProps)
         <h2 title={title}>{title}</h2>
         {header}
       </header>
-      <Alert message={error} />
+      <Alert failure={error} />
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it */}
       <div class="pane-body" tabIndex={0}>
         {children}
@@ -27,10 +29,10 @@ export function Pane({ name, title = name, header, error, children }: PaneProps)
   );
 }
 
-export function Alert({ message }: { readonly message: string | undefined }) {
-  return message === undefined ? null : (
-    <p class="alert" role="alert">
-      {message}
-    </p>
+export function Alert({ failure }: { readonly failure: Failure | undefined }) {
+  return failure === undefined ? null : (
+    <div class="alert" role="alert">
+      <FailureMessage failure={failure} />
+    </div>
   );
 }

@@ -1,6 +1,6 @@
 // The side tabs for lessons, write traces and scenarios, navigable with the arrow keys.
 import type { FunctionComponent } from "preact";
-import { useRef, useState } from "preact/hooks";
+import { useRef } from "preact/hooks";
 import { LessonsPanel } from "../lessons/lessons-panel.tsx";
 import type { Model } from "../model.ts";
 import { ScenariosPanel } from "../scenarios/scenarios-panel.tsx";
@@ -9,10 +9,13 @@ import { TracePanel } from "../trace/trace-panel.tsx";
 export interface Tab {
   readonly id: string;
   readonly name: string;
-  readonly Panel: FunctionComponent<{ readonly model: Model }>;
+  /** Absent if the page renders it elsewhere, as the element with the tab's id. */
+  readonly Panel?: FunctionComponent<{ readonly model: Model }>;
 }
 
-const TABS: readonly Tab[] = [
+export const CLIENTS_TAB: Tab = { id: "clients", name: "Clients" };
+
+export const TABS: readonly Tab[] = [
   { id: "lessons", name: "Lessons", Panel: LessonsPanel },
   { id: "trace", name: "Write trace", Panel: TracePanel },
   { id: "scenarios", name: "Scenarios", Panel: ScenariosPanel },
@@ -20,41 +23,52 @@ const TABS: readonly Tab[] = [
 
 const STEPS: Readonly<Record<string, number>> = { ArrowRight: 1, ArrowLeft: -1 };
 
-export function SideTabs({ model, firstTab }: { readonly model: Model; readonly firstTab: Tab | undefined }) {
-  const tabs = firstTab === undefined ? TABS : [firstTab, ...TABS];
-  const [chosen, choose] = useState(0);
+interface SideTabsProps {
+  readonly model: Model;
+  readonly tabs: readonly Tab[];
+  /** An index. */
+  readonly chosen: number;
+  readonly onChoose: (tab: Tab) => void;
+}
+
+export function SideTabs({ model, tabs, chosen, onChoose }: SideTabsProps) {
+  // A panel keeps its state once it was shown. Until then it loads nothing.
+  const shown = useRef(new Set<string | undefined>()).current.add(tabs[chosen]?.id);
   const list = useRef<HTMLDivElement>(null);
   const go = (event: KeyboardEvent): void => {
     const step = STEPS[event.key];
     if (step !== undefined) {
       const next = (chosen + step + tabs.length) % tabs.length;
-      choose(next);
-      list.current?.querySelectorAll("button")[next]?.focus();
+      const button = list.current?.querySelectorAll("button")[next];
+      button?.click();
+      button?.focus();
     }
   };
   return (
     <aside class="shell-side" aria-label="Details">
       <div class="shell-tabs" role="tablist" ref={list} onKeyDown={go}>
-        {tabs.map(({ id, name }, i) => (
+        {tabs.map((tab, i) => (
           <button
-            key={id}
+            key={tab.id}
             type="button"
             role="tab"
-            id={`tab-${id}`}
+            id={`tab-${tab.id}`}
             aria-selected={i === chosen}
-            aria-controls={`panel-${id}`}
+            aria-controls={tab.Panel === undefined ? tab.id : `panel-${tab.id}`}
             tabIndex={i === chosen ? 0 : -1}
-            onClick={() => choose(i)}
+            onClick={() => onChoose(tab)}
           >
-            {name}
+            {tab.name}
           </button>
         ))}
       </div>
-      {tabs.map(({ id, Panel }, i) => (
-        <div key={id} role="tabpanel" id={`panel-${id}`} aria-labelledby={`tab-${id}`} hidden={i !== chosen}>
-          <Panel model={model} />
-        </div>
-      ))}
+      {tabs.map(({ id, Panel }, i) =>
+        Panel === undefined ? null : (
+          <div key={id} role="tabpanel" id={`panel-${id}`} aria-labelledby={`tab-${id}`} hidden={i !== chosen}>
+            {shown.has(id) ? <Panel model={model} /> : null}
+          </div>
+        ),
+      )}
     </aside>
   );
 }

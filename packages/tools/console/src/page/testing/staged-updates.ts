@@ -16,6 +16,7 @@ const AGES_MS: Readonly<Record<string, number>> = { "us-east4": 0, "europe-west3
 export const SCENE: Scene = {
   atMs: 0,
   leader: "us-east4-a",
+  isFenced: false,
   term: 1,
   epoch: 1,
   primaryRegion: TOPOLOGY.primaryRegion,
@@ -28,6 +29,7 @@ export const SCENE: Scene = {
   ),
   regions: TOPOLOGY.regions.map(({ region }) => ({ region, ageMs: AGES_MS[region] ?? null, lagEntries: 0 })),
   links: [],
+  lost: [],
   watched: null,
   run: null,
 };

@@ -1,15 +1,10 @@
-// Draws faults, elections and failovers above and behind the charts.
+// Draws faults, elections and failovers behind the charts. Their text takes one line, however many there are.
 import { counted } from "@kvorum/base";
 import { useComputed } from "@preact/signals";
-import { useMemo } from "preact/hooks";
 import { formatPlaces, formatTime } from "../clients/format.ts";
 import type { Model } from "../model.ts";
-import { type Band, bandsOf, LABEL_SHARE, marksOf } from "./annotations.ts";
+import { type Annotation, annotationsOf } from "./annotations.ts";
 import { shareOf, type TimeRange } from "./time-range.ts";
-
-/** More would displace the curves. A fault without a lane still has its band behind them. */
-const LANES_MAX = 3;
-const LANE_HEIGHT_REM = 1.2;
 
 interface AnnotationsProps {
   readonly model: Model;
@@ -17,70 +12,47 @@ interface AnnotationsProps {
 }
 
 export function Annotations({ model, timeRange }: AnnotationsProps) {
-  const events = model.events.value;
-  const bands = useMemo(() => bandsOf(events, timeRange), [events, timeRange.fromMs, timeRange.toMs]);
+  const all = useComputed(() => annotationsOf(model.events.value)).value;
+  const seen = all.filter(({ toMs }) => toMs === null || toMs >= timeRange.fromMs);
   const regions = model.world.value?.topology.regions ?? [];
-  const marks = useComputed(() => marksOf(model.events.value)).value;
   const nowMs = model.time.value?.atMs ?? 0;
-  const seen = bands.filter(({ toMs }) => toMs === null || toMs >= timeRange.fromMs);
-  const lanes = Math.min(LANES_MAX, Math.max(0, ...seen.map(({ lane }) => lane + 1)));
-  const unlabelled = seen.filter(({ lane }) => lane >= LANES_MAX);
   const percent = (atMs: number): string => `${100 * shareOf(atMs, timeRange)}%`;
-  const extent = ({ fromMs, toMs }: Band) => ({
-    left: percent(fromMs),
-    width: `${100 * (shareOf(toMs ?? nowMs, timeRange) - shareOf(fromMs, timeRange))}%`,
-  });
+  const keyOf = ({ fromMs, description }: Annotation): string => `${fromMs} ${description}`;
+  const mark = (one: Annotation) => (
+    <span
+      key={keyOf(one)}
+      class={`timeline-${one.kind}`}
+      style={{ left: percent(one.fromMs), right: `calc(100% - ${percent(one.toMs ?? nowMs)})` }}
+    />
+  );
+  const line = ({ kind, fromMs, toMs, description }: Annotation) => (
+    <>
+      <span class={`timeline-key timeline-${kind}`} aria-hidden="true" /> {formatTime(fromMs)}
+      {toMs === null || toMs === fromMs ? "" : ` to ${formatTime(toMs)}`} {formatPlaces(description, { regions })}
+    </>
+  );
+  const [latest, ...earlier] = seen.toReversed();
   return (
     <>
+      <div class="timeline-behind timeline-bands" aria-hidden="true">
+        {seen.filter(({ kind }) => kind === "fault").map(mark)}
+      </div>
       <div class="timeline-behind" aria-hidden="true">
-        {seen.map((band) => (
-          <span key={band.id} class="timeline-band" style={extent(band)} />
-        ))}
-        {marks
-          .filter(({ atMs }) => atMs >= timeRange.fromMs)
-          .map(({ atMs, kind }) => (
-            <span key={`${kind} ${atMs}`} class={`timeline-mark timeline-${kind}`} style={{ left: percent(atMs) }} />
-          ))}
+        {seen.filter(({ kind }) => kind !== "fault").map(mark)}
         <span class="timeline-now" style={{ left: percent(nowMs) }} />
       </div>
-      <ul
-        class="timeline-lanes"
-        aria-label="Faults"
-        style={{ height: `${lanes * LANE_HEIGHT_REM}rem` }}
-        hidden={lanes === 0}
-      >
-        {seen
-          .filter(({ lane }) => lane < LANES_MAX)
-          .map((band) => (
-            <li
-              key={band.id}
-              title={formatPlaces(band.description, { regions })}
-              style={{ ...extent(band), top: `${band.lane * LANE_HEIGHT_REM}rem` }}
-            >
-              <span class={shareOf(band.fromMs, timeRange) > 1 - LABEL_SHARE ? "timeline-at-end" : ""}>
-                {formatPlaces(band.description, { regions })}
-              </span>
-              <span class="timeline-unseen">
-                , from {formatTime(band.fromMs)} {band.toMs === null ? "on" : `to ${formatTime(band.toMs)}`}
-              </span>
-            </li>
-          ))}
-      </ul>
-      {unlabelled.length === 0 ? null : (
-        <p
-          class="timeline-marks"
-          title={unlabelled.map((band) => formatPlaces(band.description, { regions })).join("\n")}
-        >
-          and {counted(unlabelled.length, "more fault")}
-        </p>
+      {latest === undefined ? null : (
+        <details class="timeline-events">
+          <summary>
+            {counted(seen.length, "event")}, latest: {line(latest)}
+          </summary>
+          <ul aria-label="Faults, elections and failovers">
+            {[latest, ...earlier].map((one) => (
+              <li key={keyOf(one)}>{line(one)}</li>
+            ))}
+          </ul>
+        </details>
       )}
-      <ul class="timeline-marks" aria-label="Elections and new primary regions" hidden={marks.length === 0}>
-        {marks.slice(-3).map(({ atMs, kind, description }) => (
-          <li key={`${kind} ${atMs}`}>
-            <span class={`timeline-key timeline-${kind}`} aria-hidden="true" /> {formatTime(atMs)} {description}
-          </li>
-        ))}
-      </ul>
     </>
   );
 }

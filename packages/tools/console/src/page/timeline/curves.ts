@@ -20,6 +20,7 @@ export interface Curves {
 const OPERATIONS: Readonly<Record<OperationKind, { readonly name: string; readonly dash: readonly number[] }>> = {
   write: { name: "writes", dash: [] },
   strong_read: { name: "strong reads", dash: [6, 4] },
+  session_read: { name: "session reads", dash: [6, 3, 2, 3] },
   eventual_read: { name: "eventual reads", dash: [2, 3] },
 };
 

@@ -2,10 +2,11 @@
 
 import { KvorumError } from "@kvorum/base";
 import { useSignal } from "@preact/signals";
-import { fragmentOf, momentOf } from "../../playground/link.ts";
 import type { TimeState } from "../../protocol/update.ts";
 import { formatTime } from "../clients/format.ts";
 import type { Model } from "../model.ts";
+import { findLink } from "../session/address.ts";
+import { isAtLimit } from "../session/time-limit.tsx";
 import { shareOf, type TimeRange } from "./time-range.ts";
 
 const SPEEDS = [0.1, 0.25, 0.5, 1, 2, 5, 10, 50];
@@ -39,14 +40,19 @@ export function PlaybackControls({ model, timeRange }: TimeMachineProps) {
   return (
     <div class="timeline-machine">
       <div class="timeline-buttons">
-        <button type="button" class="timeline-play" onClick={togglePlayback}>
+        <button type="button" class="timeline-play" disabled={isAtLimit(time)} onClick={togglePlayback}>
           {isStopped ? "▶ Play" : "❚❚ Pause"}
         </button>
-        <button type="button" onClick={() => model.send({ kind: "step" })} title="To the next message that arrives">
+        <button
+          type="button"
+          disabled={isAtLimit(time)}
+          onClick={() => model.send({ kind: "step" })}
+          title="To the next message that arrives"
+        >
           Next message
         </button>
         <label>
-          <span>Speed</span>
+          <span class="timeline-unseen">Speed</span>
           <select value={String(wanted)} onChange={({ currentTarget }) => choose(Number(currentTarget.value))}>
             {[...new Set([...SPEEDS, wanted])]
               .sort((a, b) => a - b)
@@ -140,12 +146,8 @@ type CopyStatus =
 function CopyLink({ model }: { readonly model: Model }) {
   const said = useSignal<CopyStatus | null>(null);
   const copy = async (): Promise<void> => {
-    const world = model.world.peek();
-    const time = model.time.peek();
-    if (world !== null && time !== null) {
-      const fragment = await fragmentOf(momentOf(world, time, model.records.peek()));
-      said.value = await copied(new URL(`#${fragment}`, location.href).href);
-    }
+    const link = await findLink(model);
+    said.value = link === null ? { kind: "failed", why: "Wait for the replay." } : await copied(link);
   };
   const fail = (error: unknown): void => {
     said.value = { kind: "failed", why: KvorumError.from(error).message };

@@ -46,6 +46,8 @@ function Plots({ model, timeRange }: PlotsProps) {
     return { ages: ageCurves(shown), latencies: latencyCurves(shown) };
   }, [samples, timeRange.fromMs]);
   const regions = model.world.value?.topology.regions ?? [];
+  // A running scenario brings its own traffic.
+  const isRunning = useComputed(() => (model.scene.value?.run?.step ?? "done") !== "done").value;
   const colorClassOf = (region: string): string => regionClass(regions, region);
   return (
     <>
@@ -64,25 +66,19 @@ function Plots({ model, timeRange }: PlotsProps) {
           timeRange={timeRange}
           colorClassOf={colorClassOf}
         />
-        {samples.at(-1)?.hasWrites === true ? null : <NoWrites model={model} />}
+        {samples.at(-1)?.hasWrites === true || isRunning ? null : (
+          <p class="timeline-empty">
+            Nothing was written {model.world.value?.mode === "live" ? "since the console started" : "yet"}.
+          </p>
+        )}
       </div>
-      <AsTable ages={ages} latencies={latencies} />
+      <div class="timeline-footer">
+        <AsTable ages={ages} latencies={latencies} />
+        <button type="button" disabled={isRunning} onClick={() => model.act({ kind: "traffic" })}>
+          Start light traffic
+        </button>
+      </div>
     </>
-  );
-}
-
-/** A running scenario brings its own traffic. */
-function NoWrites({ model }: { readonly model: Model }) {
-  const isRunning = useComputed(() => (model.scene.value?.run?.step ?? "done") !== "done");
-  return isRunning.value ? null : (
-    <p class="timeline-empty">
-      {model.world.value?.mode === "live"
-        ? "Nothing was written since the console started."
-        : "Nothing was written yet."}
-      <button type="button" onClick={() => model.act({ kind: "traffic" })}>
-        Start light traffic
-      </button>
-    </p>
   );
 }
 

@@ -15,7 +15,7 @@ export function TracePanel({ model }: { readonly model: Model }) {
   /** Null: the latest write with a known trace. */
   const chosen = useSignal<number | null>(null);
   const world = model.world.value;
-  const traces = tracesOf(model.records.value, model.events.value);
+  const traces = tracesOf(model.history, model.events.value);
   const open =
     traces.find(({ record }) => record.id === chosen.value) ??
     traces.find(({ spaceTime }) => spaceTime !== null) ??
@@ -51,23 +51,32 @@ export function TracePanel({ model }: { readonly model: Model }) {
   );
 }
 
-function WriteName({ record, spaceTime, isLost }: WriteTrace) {
-  const { act, atMs, ended } = record;
-  const state =
-    ended === null
-      ? "being saved…"
-      : ended.outcome.kind === "failed"
-        ? "not saved"
-        : `saved in ${formatRoughMs(ended.atMs - atMs)}${isLost ? ", lost by a forced failover" : spaceTime === null ? ", still replicating…" : ""}`;
+function WriteName(trace: WriteTrace) {
+  const { act, atMs } = trace.record;
   return (
     <>
       <strong>{nameOf(act)}</strong>
       <small>
         {formatTime(atMs)}
-        {"region" in act ? `, from ${placeOf(act.region)}` : ""}, {state}
+        {"region" in act ? `, from ${placeOf(act.region)}` : ""}, {stateText(trace)}
       </small>
     </>
   );
+}
+
+function stateText({ record, spaceTime, label }: WriteTrace): string {
+  switch (label) {
+    case null:
+      return "being saved…";
+    case "saved":
+      return `saved in ${formatRoughMs(record.ended?.tookMs ?? 0)}${spaceTime === null ? ", still replicating…" : ""}`;
+    case "lost":
+      return "acknowledged, then lost by a forced failover";
+    case "failed":
+      return "not saved";
+    case "unknown":
+      return "outcome unknown";
+  }
 }
 
 /** Describes a write action. */
