@@ -4,7 +4,6 @@ import { basename, dirname, join, relative, sep } from "node:path";
 import { defineConfig, Rolldown } from "tsdown";
 import kvorumManifest from "./package.json" with { type: "json" };
 import sdkManifest from "./packages/client/sdk/package.json" with { type: "json" };
-import { escapeNonAscii } from "./packages/node/bin/bundle-sources.mjs";
 import { bundledLicenses } from "./tools/bundled-licenses.ts";
 
 const BUILT = join(import.meta.dirname, "packages", "kvorum", "dist");
@@ -256,11 +255,15 @@ const sdk = defineConfig({
   plugins: [publishedSdkManifest, structuralClasses, globalStreamType, bundledLicenses],
 });
 
+/** Bundlers leave other characters in comments and regular expressions, and a single one makes V8 store two bytes per character. */
 const asciiOnly: Rolldown.Plugin = {
   name: "ascii-only",
   generateBundle(_, files) {
     for (const file of Object.values(files).filter((it) => it.type === "chunk")) {
-      file.code = escapeNonAscii(file.code);
+      file.code = file.code.replaceAll(
+        /[\u0080-\uffff]/g,
+        (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
+      );
     }
   },
 };

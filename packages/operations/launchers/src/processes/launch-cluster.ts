@@ -18,11 +18,10 @@ import type { ClusterRecord, DatacenterRecord } from "../live/cluster-record.ts"
 import { saveFaults } from "../live/saved-faults.ts";
 import { type ClusterPlan, type ClusterSettings, createRecord, planCluster } from "./cluster-plan.ts";
 import { clearStopping, isStopping } from "./cluster-processes.ts";
-import { prepareProgram } from "./compiled-code.ts";
 import { followDataLink } from "./data-link.ts";
 import { pathsOf } from "./datacenter-paths.ts";
 import { writeNodeConfig } from "./node-config.ts";
-import { NODE_PROGRAM, startProcess } from "./node-process.ts";
+import { startProcess } from "./node-process.ts";
 import { writeClusterRecord } from "./record-file.ts";
 import { type ProcessSharing, planProcesses } from "./shared-processes.ts";
 import { excludeFromGit, removePointers, writePointer } from "./started-clusters.ts";
@@ -189,7 +188,6 @@ async function startAllNodes(
   const startable = record.datacenters.filter((_, i) => hasFiles[i]);
   const unstarted = record.datacenters.flatMap(({ datacenter }, i) => (hasFiles[i] ? [] : datacenter));
   requireMajority(record, unstarted);
-  await prepareProgram(NODE_PROGRAM);
   // Wait for all starts before failing: the cleanup would miss a process that starts late.
   const outcomes = await Promise.allSettled(
     planProcesses(startable, options).map((nodes) => startProcess(record, nodes, options)),
