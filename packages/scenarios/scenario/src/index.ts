@@ -47,7 +47,6 @@ export { findRegionProblems, withClientsOf } from "./schema/scenario-regions.ts"
 export { type Scenario, scenarioJsonSchema } from "./schema/scenario-schema.ts";
 export type { ScriptHook } from "./schema/script-hook.ts";
 export { requireStartDate } from "./schema/start-date.ts";
-export type { ScriptApps } from "./script/script-apps.ts";
 export type { Stage, StageCheck } from "./script/stage.ts";
 export type { StageProbe } from "./script/stage-probe.ts";
 export {
@@ -60,5 +59,6 @@ export {
 } from "./seeds/summarize-seeds.ts";
 export { describeCondition } from "./timeline/condition.ts";
 export type { WorkloadFunction, WorkloadOperation } from "./workload/kinds/function.ts";
+export type { ScriptApps } from "./workload/script-apps.ts";
 export { WORKLOAD_KINDS } from "./workload/workload-schema.ts";
 export { trafficSchema, workloadsFromTraffic } from "./workload/workloads-from-traffic.ts";

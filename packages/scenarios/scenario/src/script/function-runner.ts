@@ -15,8 +15,9 @@ import {
 import { IN_FLIGHT_MAX } from "../limits.ts";
 import { type FunctionOperation, FunctionRecord } from "../recording/function-record.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
+import type { ScriptApps } from "../workload/script-apps.ts";
 import type { ClientRequest, FunctionClient, FunctionPort } from "../workload/workload-driver.ts";
-import { type ScriptApps, scriptAppsOf } from "./script-apps.ts";
+import { scriptAppsOf } from "./script-apps.ts";
 
 export interface FunctionRunnerOptions {
   readonly clock: ClusterClock;

@@ -3,8 +3,6 @@ import { formatList, KvorumError } from "@kvorum/base";
 import type { ApplicationCopy } from "@kvorum/script-host";
 import type { ScriptApps } from "../workload/script-apps.ts";
 
-export type { ScriptApps };
-
 /** @param copies by region; empty without an application */
 export function scriptAppsOf(copies: ReadonlyMap<string, ApplicationCopy>, ownRegion: string): ScriptApps {
   return {

@@ -25,8 +25,8 @@ import type { OwnFailure } from "../recording/function-record.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { FaultInput } from "../schema/timeline-schema.ts";
 import type { Timeline } from "../timeline/timeline.ts";
+import type { ScriptApps } from "../workload/script-apps.ts";
 import { Measurement } from "./measurement.ts";
-import type { ScriptApps } from "./script-apps.ts";
 import { createStageProbe, type StageProbe } from "./stage-probe.ts";
 
 /** Passed to a scenario's `play` function. Times are ms since the start of the load. */
