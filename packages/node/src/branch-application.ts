@@ -1,6 +1,6 @@
 // Reapplies the writes of a quarantined branch in order, each at most once however often the branch is applied. Other
 // commands are skipped: sweeps and listener steps are obsolete, and a drop would delete newer writes. So is a write
-// to a key that was written since the fork (branch-conflicts.ts).
+// that replaces a key that was written since the fork (branch-conflicts.ts).
 //
 // A command keeps its commit id, so a client that is still retrying gets its result. If the client has since
 // declared that id finished, it would be rejected. If the log shows no retry, the command then uses a branch id: one
@@ -147,8 +147,8 @@ class Application {
       case "write":
         return addsToken(command.write)
           ? { kind: "refused", why: "a token is not added again: make a new one with kvorum token add" }
-          : (this.#findSettled(command.write.commitId ?? substitute) ??
-              this.#findSettled(substitute) ??
+          : (this.#findSettled(command.write, command.write.commitId ?? substitute) ??
+              this.#findSettled(command.write, substitute) ??
               this.#conflicts.find(command.write, current) ??
               this.#commitWrite(withGuards(command.write, current), substitute));
       case "drop_database":
@@ -159,31 +159,31 @@ class Application {
     }
   }
 
-  #findSettled(commitId: CommitId): Fate | undefined {
+  #findSettled(write: AtomicWrite, commitId: CommitId): Fate | undefined {
     const versionstamp = this.#surviving.findVersionstamp(commitId);
     if (versionstamp === undefined) {
       return undefined;
     }
-    this.#conflicts.addOwn(versionstamp);
+    this.#conflicts.addOwn(write, versionstamp);
     return { kind: "alreadyThere" };
   }
 
   async #commitWrite(write: AtomicWrite, substitute: CommitId): Promise<Fate> {
     const { commitId } = write;
     if (commitId === null) {
-      return this.#fateOf(await this.#submit({ ...write, commitId: substitute }));
+      return this.#fateOf(write, await this.#submit({ ...write, commitId: substitute }));
     }
     if (this.#surviving.isFinished(commitId)) {
       return this.#commitAs(write, substitute);
     }
     const outcome = await this.#submit(write);
-    return isReused(outcome) ? this.#commitRefused(write, commitId, substitute) : this.#fateOf(outcome);
+    return isReused(outcome) ? this.#commitRefused(write, commitId, substitute) : this.#fateOf(write, outcome);
   }
 
   /** The client advanced while this was in flight, or in the compacted part of the log. */
   async #commitRefused(write: AtomicWrite, commitId: CommitId, substitute: CommitId): Promise<Fate> {
     await readUpTo(this.#parts.log, this.#surviving, await newestIndex(this.#parts));
-    const settled = this.#findSettled(commitId);
+    const settled = this.#findSettled(write, commitId);
     if (settled !== undefined) {
       return settled;
     }
@@ -197,17 +197,17 @@ class Application {
 
   async #commitAs(write: AtomicWrite, substitute: CommitId): Promise<Fate> {
     const outcome = await this.#submit({ ...write, commitId: substitute });
-    return isReused(outcome) ? { kind: "alreadyThere" } : this.#fateOf(outcome);
+    return isReused(outcome) ? { kind: "alreadyThere" } : this.#fateOf(write, outcome);
   }
 
   #submit(write: AtomicWrite): Promise<Outcome> {
     return submit(this.#parts, { kind: "commit", write, timeoutMs: BRANCH_COMMIT_TIMEOUT_MS });
   }
 
-  #fateOf(outcome: Outcome): Fate {
+  #fateOf(write: AtomicWrite, outcome: Outcome): Fate {
     switch (outcome.kind) {
       case "committed": {
-        this.#conflicts.addOwn(outcome.versionstamp);
+        this.#conflicts.addOwn(write, outcome.versionstamp);
         const { index } = partsOfVersionstamp(outcome.versionstamp);
         return { kind: index > this.#startIndex ? "applied" : "alreadyThere" };
       }

@@ -18,7 +18,7 @@ export class BranchConflicts {
   readonly #forkIndex: LogIndex;
   /** null: the log is compacted. */
   readonly #writtenKeys: ReadonlySet<string> | null;
-  /** The versionstamps that the branch's earlier writes have in the surviving log, in hex. */
+  /** Each key that an earlier write of the branch has set, with that write's versionstamp in the surviving log. */
   readonly #own = new Set<string>();
 
   constructor(forkIndex: LogIndex, sinceFork: SinceFork | null) {
@@ -26,9 +26,11 @@ export class BranchConflicts {
     this.#writtenKeys = sinceFork && new Set(sinceFork.writtenKeys.map(nameOf));
   }
 
-  /** Later writes of the branch may replace this one. */
-  addOwn(versionstamp: Versionstamp): void {
-    this.#own.add(bytesToHex(versionstamp));
+  /** Later writes of the branch may replace what this one has set. The result of a sum may include newer writes. */
+  addOwn({ database = "", mutations }: AtomicWrite, versionstamp: Versionstamp): void {
+    for (const { key } of mutations.filter(replacesValue)) {
+      this.#own.add(`${bytesToHex(versionstamp)} ${nameOf({ database, key })}`);
+    }
   }
 
   /** Also evaluates the write's own checks: a failure in the log would use up its commit id, and look applied to the next run. */
@@ -39,11 +41,11 @@ export class BranchConflicts {
       return { kind: "checkFailed" };
     }
     // Deleting an absent key replaces nothing.
-    const targets = mutations.filter(hasOwnKey).filter(({ kind, key }) => kind !== "delete" || stampOf(key) !== null);
-    const keys = targets
-      .map(({ key }) => ({ database, key }))
-      .filter((target) => this.#isWritten(target, stampOf(target.key)));
-    if (keys.length > 0) {
+    const targets = mutations
+      .filter(replacesValue)
+      .filter(({ kind, key }) => kind !== "delete" || stampOf(key) !== null);
+    const keys = targets.map(({ key }) => ({ database, key }));
+    if (keys.some((target) => this.#isWritten(target, stampOf(target.key)))) {
       return { kind: "skipped", keys };
     }
     return this.#writtenKeys === null && targets.some(({ key }) => stampOf(key) === null)
@@ -54,13 +56,14 @@ export class BranchConflicts {
   #isWritten(key: DatabaseKey, versionstamp: Versionstamp | null): boolean {
     return versionstamp === null
       ? this.#writtenKeys?.has(nameOf(key)) === true
-      : partsOfVersionstamp(versionstamp).index > this.#forkIndex && !this.#own.has(bytesToHex(versionstamp));
+      : partsOfVersionstamp(versionstamp).index > this.#forkIndex &&
+          !this.#own.has(`${bytesToHex(versionstamp)} ${nameOf(key)}`);
   }
 }
 
 /** The keys that a write checks or replaces. */
 export function keysOf({ checks, mutations }: AtomicWrite): readonly Uint8Array[] {
-  const keys = [...checks, ...mutations.filter(hasOwnKey)].map(({ key }) => key);
+  const keys = [...checks, ...mutations.filter(replacesValue)].map(({ key }) => key);
   return [...new Map(keys.map((key) => [bytesToHex(key), key])).values()];
 }
 
@@ -76,7 +79,7 @@ export function nameOf({ database, key }: DatabaseKey): string {
   return `${bytesToHex(key)} ${database}`;
 }
 
-/** A versionstamped set makes a new key. */
-function hasOwnKey({ kind }: Mutation): boolean {
-  return kind !== "set_versionstamped";
+/** A sum, a minimum and a maximum keep what was written before them, and a versionstamped set makes a new key. */
+function replacesValue({ kind }: Mutation): boolean {
+  return kind === "set" || kind === "delete";
 }

@@ -40,6 +40,14 @@ function remove(key: string): Mutation {
   return { kind: "delete", key: encodeKey([key]) };
 }
 
+function increment(key: string): Mutation {
+  return {
+    kind: "sum",
+    key: encodeKey([key]),
+    operand: { encoding: "le64", data: Uint8Array.of(1, 0, 0, 0, 0, 0, 0, 0) },
+  };
+}
+
 function entryOf(epoch: number, index: number, writes: readonly AtomicWrite[]): Entry {
   return createEntry({
     epoch: createEpoch(epoch),
@@ -159,9 +167,17 @@ test("branch apply: the branch replaces values from before the fork and its own,
 test("branch apply: an atomic write is skipped whole, and again at the next run", async () => {
   const node = new Survivor([set("from", "0"), set("to", "10")]);
   node.write(set("to", "5"));
-  expect(await node.apply()).toMatchObject({ skipped: 1, skippedKeys: ["to"] });
+  expect(await node.apply()).toMatchObject({ skipped: 1, skippedKeys: ["from", "to"] });
   expect(await node.apply()).toMatchObject({ skipped: 1, alreadyThere: 0 });
   expect(node.get("from")).toBeUndefined();
+});
+
+test("branch apply: a sum adds to newer writes, and a later set of the branch does not replace them", async () => {
+  const node = new Survivor([set("order", "lost"), increment("orders")], [set("orders", "reset")]);
+  node.write(increment("orders"));
+  expect(await node.apply()).toMatchObject({ applied: 1, skipped: 1, skippedKeys: ["orders"] });
+  expect(await node.apply()).toMatchObject({ alreadyThere: 1, skipped: 1 });
+  expect([node.get("order"), node.get("orders")?.charCodeAt(0)]).toEqual(["lost", 2]);
 });
 
 test("branch apply: a client's write between the read of a key and its reapplied write wins", async () => {

@@ -251,7 +251,7 @@ function formatSkipped(keys: readonly string[]): string {
   const lines = keys.map((key) => `  ${key}\n`).join("");
   return (
     lines &&
-    `these keys were written since the fork, and keep their values; kvorum branch export has the older ones:\n${lines}`
+    `these keys keep their values, since their commit would replace a write after the fork; kvorum branch export has the branch's:\n${lines}`
   );
 }
 
