@@ -19,8 +19,10 @@ function up(place: Workplace, ...words: readonly string[]): Promise<UpDocument> 
 test("--data: Git ignores a new or restored directory, until the user removes that rule", async () => {
   await using place = new Workplace();
   git(place, "init", "--quiet");
+  mkdirSync(join(place.directory, "data"));
   await up(place, "--data", "data");
   await place.json("backup", "monday.backup");
+  await place.json("backup", "backups/");
   await place.json("down");
   await place.json("restore", "monday.backup", "--data", "restored", "--topology", ".one.yaml");
   expect(git(place, "status", "--porcelain")).toBe("?? .one.yaml\n?? monday.backup\n");

@@ -1,6 +1,5 @@
 // kvorum backup: writes the full state of one replica to a file.
 
-import { mkdirSync } from "node:fs";
 import { join, sep } from "node:path";
 import { type WrittenBackup, writeBackup } from "@kvorum/backup";
 import { KvorumError, mustExist } from "@kvorum/base";
@@ -18,6 +17,7 @@ import type { StateChunk, StatePosition } from "@kvorum/protocol";
 import { caughtUpIndexOf, findLeader } from "@kvorum/replica";
 import { tuneGarbageCollector } from "@kvorum/runtime";
 import { findStats, resolveOutputPath, STDOUT_PATH } from "@kvorum/runtime/files";
+import { providePrivateDirectory } from "@kvorum/storage";
 import type { Command } from "commander";
 import { embeddedOption, findStore, readStoreState, type StoreOptions } from "../data/embedded-store.ts";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -119,7 +119,7 @@ async function takeBackup(context: CliContext, { path, chunks, signal }: BackupJ
 function fileIn(path: string, position: StatePosition): string {
   const stats = findStats(path);
   if (stats === undefined && path.endsWith(sep)) {
-    mkdirSync(path, { recursive: true });
+    providePrivateDirectory(path);
   }
   return stats?.isDirectory() === true || path.endsWith(sep) ? newFileIn(path, position) : path;
 }

@@ -16,7 +16,13 @@ import { awaitReady, needsOperator } from "../live/await-ready.ts";
 import { ClusterConnections } from "../live/cluster-connections.ts";
 import type { ClusterRecord, DatacenterRecord } from "../live/cluster-record.ts";
 import { saveFaults } from "../live/saved-faults.ts";
-import { type ClusterPlan, type ClusterSettings, createRecord, planCluster } from "./cluster-plan.ts";
+import {
+  type ClusterPlan,
+  type ClusterSettings,
+  createRecord,
+  excludeNewDataFromGit,
+  planCluster,
+} from "./cluster-plan.ts";
 import { clearStopping, isStopping } from "./cluster-processes.ts";
 import { followDataLink } from "./data-link.ts";
 import { pathsOf } from "./datacenter-paths.ts";
@@ -100,6 +106,9 @@ async function launchOnce(plan: ClusterPlan, given: LaunchOptions): Promise<Laun
   let stopWatch: NodeJS.Timeout | undefined;
   try {
     providePrivateDirectory(record.directory);
+    if (plan.keepsData && plan.earlier === null) {
+      await excludeNewDataFromGit(plan.directory);
+    }
     // The launcher owns even a detached cluster during start-up, so that it is not mistaken for an orphan.
     await writeClusterRecord({ ...record, launcherPid: process.pid });
     await clearStopping(record);
