@@ -6,7 +6,7 @@ import { openKv } from "./open-kv.ts";
 import { storeFolderOf } from "./store/store-path.ts";
 
 /**
- * As in Deno, DENO_KV_PATH_PREFIX precedes the given path and that of DENO_KV_DEFAULT_PATH.
+ * As in Deno, DENO_KV_PATH_PREFIX precedes the given path and that of DENO_KV_DEFAULT_PATH. Before a URL, it would name a new local store.
  * @param given default: KVORUM_KV_PATH, else DENO_KV_DEFAULT_PATH, else .kvorum/kv
  * @throws KvorumError data_mismatch — the file holds something else, such as Deno's SQLite database
  */
@@ -17,7 +17,7 @@ export async function openDenoPath(given: string | undefined): Promise<Kv> {
   }
   return await openKvWith(
     (store) => (store.kind === "memory" ? openMemoryStore() : openFolderStore(storeFolderOf(store.directory))),
-    `${environment.DENO_KV_PATH_PREFIX ?? ""}${path}`,
+    path.includes("://") ? path : `${environment.DENO_KV_PATH_PREFIX ?? ""}${path}`,
     {},
   );
 }

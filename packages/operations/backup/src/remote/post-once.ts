@@ -30,12 +30,17 @@ export interface NoAnswer {
 const CUT_CODES = ["ECONNRESET", "EPIPE", "ETIMEDOUT", "EAI_AGAIN", "UND_ERR_SOCKET", "UND_ERR_CONNECT_TIMEOUT"];
 
 /**
- * Follows HTTPS_PROXY and NO_PROXY, as Deno does. HTTP_PROXY is ignored: only loopback is read without TLS, and a proxy would see the token.
+ * Follows HTTPS_PROXY, with or without a scheme, and NO_PROXY, as Deno does.
+ * HTTP_PROXY is ignored: only loopback is read without TLS, and a proxy would see the token.
  * @throws KvorumError invalid_argument — HTTPS_PROXY is not a URL
  */
 export function createDispatcher(): Dispatcher {
+  const proxy = process.env.https_proxy ?? process.env.HTTPS_PROXY ?? "";
   try {
-    return new EnvHttpProxyAgent({ httpProxy: "" });
+    return new EnvHttpProxyAgent({
+      httpProxy: "",
+      httpsProxy: proxy === "" || proxy.includes("://") ? proxy : `http://${proxy}`,
+    });
   } catch {
     // Neither the value nor the cause is shown, since they may hold a password.
     throw new KvorumError("invalid_argument", "--from-deno: HTTPS_PROXY is not the URL of a proxy", {
