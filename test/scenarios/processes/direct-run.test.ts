@@ -29,6 +29,9 @@ test("a script exits with 2 and says how to run it if it is the entry point, and
     const stderr = expect.stringContaining(`npx kvorum run ${file}\n`);
     expect(await node(file)).toMatchObject({ exitCode: 2, stdout: "", stderr });
   }
+  const deno = join(REPOSITORY_DIRECTORY, "node_modules", "deno", "deno");
+  const tested = await runProcess([deno, "test", "-A", "--no-check", "listed.mjs"], { cwd: directory });
+  expect(tested).toMatchObject({ exitCode: 1, stdout: expect.stringContaining("was started directly") });
   for (const file of ["importer.mjs", "tool.mjs"]) {
     expect(await node(file)).toMatchObject({ exitCode: 0, stdout: "gate\n", stderr: "" });
   }

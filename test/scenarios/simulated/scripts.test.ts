@@ -327,6 +327,8 @@ test.for<[number, NonNullable<ScenarioInput["expectations"]>[number], boolean]>(
   [12, { metric: "function.statusPercent", workload: "checkout", status: "5xx", below: 50 }, false],
   [2, { ...OF_CHECKOUT, atMost: 1 }, true],
   [2, { ...OF_CHECKOUT, equals: 0 }, false],
+  [2, { ...OF_CHECKOUT, metric: "function.failedPercent", below: 5 }, true],
+  [2, { ...OF_CHECKOUT, metric: "function.failedPercent", below: 1 }, false],
 ])("functions: if operation %i throws, %j allows that: %s", async ([failing, expectation, isAllowed]) => {
   const work: WorkloadFunction = async (kv, { region, number }) => {
     await kv.set(["a"], 1);
@@ -339,6 +341,20 @@ test.for<[number, NonNullable<ScenarioInput["expectations"]>[number], boolean]>(
     expectations: [expectation],
   });
   expect(failuresOf(report)).toEqual(isAllowed ? [] : [expect.stringMatching(/it succeeds: 1 operation .*gave up/)]);
+});
+
+let sharedRead: Promise<unknown> | undefined;
+
+test.for<[string, WorkloadFunction]>([
+  ["its signal cancels", (kv) => kv.get(["a"], { signal: AbortSignal.timeout(500) })],
+  ["another operation made", (kv) => (sharedRead ??= kv.get(["a"]))],
+])("functions: a call that %s counts as failed in a partition", async ([, work]) => {
+  const report = await run({
+    timeline: [{ at: "0s", fault: { kind: "partition", a: ASIA } }],
+    workloads: [workload(work)],
+  });
+  expect(report.functions?.[0]?.failed).toBe(20);
+  expect(failuresOf(report)).toEqual([]);
 });
 
 test("functions: one that retries forever is failed after the load, and the run ends", async () => {

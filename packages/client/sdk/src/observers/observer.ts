@@ -23,6 +23,8 @@ export interface KvCall extends SubmitReport {
   frames(): readonly string[];
   /** The dependency through which the application made the call, if its frames are known. */
   library?(): CallSite["library"];
+  /** Set when the application has cancelled it by its `signal`. */
+  isCancelled?: boolean | undefined;
   /** Set when the application has read a list without a limit to its end. */
   wholeList?: { readonly batchSize: number } | undefined;
 }

@@ -106,7 +106,9 @@ function findOwnFailures(
 ): Check | undefined {
   const failures = records.flatMap(({ ownFailures }) => ownFailures);
   const failed = sumOf(records, ({ operations }) => countOf(operations, "failed"));
-  return findOwnFailureCheck({ ...subject, failures, failed }, expectations, recorder);
+  const countOperations = (region: string | undefined): number =>
+    sumOf(records, (record) => ((region ?? record.region) === record.region ? record.operations.length : 0));
+  return findOwnFailureCheck({ ...subject, failures, failed, countOperations }, expectations, recorder);
 }
 
 /** Such a function would pass every bound on its latency. */

@@ -15,6 +15,8 @@ export interface FailureSubject {
   readonly failures: readonly OwnFailure[];
   /** For any reason. A bound of that many passes. */
   readonly failed: number;
+  /** Of the whole run, in one region or in all. */
+  readonly countOperations: (region: string | undefined) => number;
 }
 
 type Phases = Pick<RunRecorder, "isRecorded" | "phaseAt">;
@@ -26,8 +28,9 @@ export function findOwnFailureCheck(
   phases: Phases,
 ): Check | undefined {
   const { kind, name } = subject;
+  const allowed = new Set(expectations.flatMap((it) => failuresAllowedBy(it, subject, phases)));
   const unbounded = subject.failures
-    .filter((failure) => !expectations.some((it) => isBoundOn(it, { subject, failure, phases })))
+    .filter((failure) => !allowed.has(failure))
     .sort((a, b) => a.intendedAtMs - b.intendedAtMs);
   const [first] = unbounded;
   if (first === undefined) {
@@ -41,7 +44,6 @@ export function findOwnFailureCheck(
       : `metric: "function.failed", workload: ${JSON.stringify(name)}`;
   const advice = [
     `${formatCount(unbounded.length, "operation")} in ${regions} failed without a failed KV call, the first${when}: ${exceptionText(first.exception)}`,
-    ...(kind === "job" ? ["if a retry is due after the run, raise `duration`"] : []),
     `to allow failures, add the expectation { ${metric}, atMost: ${subject.failed} }`,
   ];
   return {
@@ -51,20 +53,23 @@ export function findOwnFailureCheck(
   };
 }
 
-/** No expectation measures the warm-up, so a failure in it needs a bound that allows some. */
-function isBoundOn(
-  expectation: Expectation,
-  { subject, failure, phases }: { subject: FailureSubject; failure: OwnFailure; phases: Phases },
-): boolean {
+/** No expectation measures the warm-up, so a failure in it is allowed only by a bound that the whole run meets. */
+function failuresAllowedBy(expectation: Expectation, subject: FailureSubject, phases: Phases): readonly OwnFailure[] {
   const limit = upperLimitOf(expectation);
-  const region = ("region" in expectation ? expectation.region : undefined) ?? failure.region;
+  const region = "region" in expectation ? expectation.region : undefined;
   const phase = "phase" in expectation ? expectation.phase : undefined;
-  if (limit === undefined || region !== failure.region || !counts(expectation, subject, failure)) {
-    return false;
+  if (limit === undefined) {
+    return [];
   }
-  return isMeasured(subject, failure, phases)
-    ? phase === undefined || phase === phases.phaseAt(failure.intendedAtMs)?.name
-    : limit > 0;
+  const counted = subject.failures.filter(
+    (it) => (region ?? it.region) === it.region && counts(expectation, subject, it),
+  );
+  const scale = expectation.metric.endsWith("Percent") ? 100 / subject.countOperations(region) : 1;
+  return counted.filter((failure) =>
+    isMeasured(subject, failure, phases)
+      ? phase === undefined || phase === phases.phaseAt(failure.intendedAtMs)?.name
+      : counted.length * scale <= limit,
+  );
 }
 
 /** A job's row covers the whole run. */

@@ -222,7 +222,6 @@ function creationFailure(cause: unknown): KvorumError {
   return new KvorumError(code, `cannot create a temporary database: ${message}${advice}`, { cause });
 }
 
-/** Undefined for a user's database. */
 /** The database with the lease of a temporary one; undefined for any other. */
 export function leaseDatabaseOf(database: string): string | undefined {
   return TEMPORARY_NAME.exec(database)?.[1];

@@ -176,9 +176,11 @@ export class CallRecorder implements CallSink {
       versionstamp = versionstampToHex(outcome.versionstamp);
       writes.add({ versionstamp, datacentersDurable, clientId: clientId(), region, sentAtMs, ackedAtMs: endedAtMs });
     }
-    if (outcome.kind === "failed" && outcome.code !== "closed" && outcome.code !== INVALID_CALL) {
+    // A call that its signal ends has timed out, unlike one whose client was closed.
+    const code = outcome.kind !== "failed" ? null : call.isCancelled ? "deadline_exceeded" : outcome.code;
+    if (code !== null && code !== "closed" && code !== INVALID_CALL) {
       this.#hasFailedCall = true;
-      sink.failed?.(outcome.code);
+      sink.failed?.(code);
     }
     if (isCounted(operation, outcome)) {
       const levelKind = operation.kind === "commit" ? "write" : (`${operation.consistency.level}Read` as const);

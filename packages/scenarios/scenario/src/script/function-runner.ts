@@ -1,5 +1,5 @@
 // Runs the operations of all function workloads, each as a task of its own, and records how each ended.
-import { formatDuration, type Region } from "@kvorum/base";
+import { type ErrorCode, formatDuration, isTransient, KvorumError, type Region } from "@kvorum/base";
 import type { ClusterClock, ClusterKv } from "@kvorum/cluster";
 import { HANDLE_ROUTER, type Route } from "@kvorum/host";
 import {
@@ -135,6 +135,7 @@ export class FunctionRunner implements FunctionPort {
     };
     const onThrow = (thrown: unknown): void => {
       const exception = describeException(thrown);
+      operation.errorCode ??= findClusterFailure(thrown);
       // What the function makes of a failed request, such as an error of JSON.parse, would hide the cause.
       const { failures } = requests;
       const cause =
@@ -217,6 +218,11 @@ export class FunctionRunner implements FunctionPort {
     });
     return placed;
   }
+}
+
+/** Another operation may have made the call that failed, as when both await one cached promise. */
+function findClusterFailure(thrown: unknown): ErrorCode | null {
+  return thrown instanceof KvorumError && isTransient(thrown.code) ? thrown.code : null;
 }
 
 /** A function that starts a call and returns nothing would measure 0 ms. */
