@@ -30,8 +30,8 @@ test("console: a first write shows its own time, a new entry lasts, and the end 
   const shares = await card
     .locator(".clients-leg-track span")
     .evaluateAll((bars) => bars.map(({ style }) => [style.marginLeft, style.width].map(Number.parseFloat)));
-  const [lastStart, lastWidth] = shares.at(-1);
-  expect(shares[0][0]).toBeLessThan(10);
+  const [lastStart = 0, lastWidth = 0] = shares.at(-1) ?? [];
+  expect(shares[0]?.[0]).toBeLessThan(10);
   expect(lastStart + lastWidth).toBeGreaterThan(90);
 
   await ui.click("Data");
@@ -64,7 +64,7 @@ test("console: a stopped cluster is called stopped, and offers no healing", { ta
   await ui.page.goto(url);
   await ui.page.getByRole("heading", { name: /takes the writes/ }).waitFor();
   await workplace.run("down", "--cluster", "data");
-  await expectInEveryView(ui, /^The cluster is stopped\. Start it with npx kvorum up\./);
+  await expectInEveryView(ui, /^The cluster is stopped\. Start it with npx kvorum up --data .*data\b/);
   expect(await ui.page.getByRole("region", { name: "Active faults" }).count()).toBe(0);
   await workplace.run(...up);
   await ui.page.getByRole("heading", { name: /takes the writes/ }).waitFor();

@@ -1,12 +1,14 @@
 // What the playground says of values and writes around faults and failovers.
+import { parseDatacenterId, parseRegion } from "@kvorum/base";
+import type { FaultAction } from "@kvorum/cluster";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import type { ReadLevel, UserAction } from "../../../packages/tools/console/src/protocol/user-action.ts";
 import { type BuiltPlayground, servePlayground } from "./built-playground.ts";
-import { openSession, untilReplayed } from "./recorded-session.ts";
+import { openSession, type Timed, untilReplayed } from "./recorded-session.ts";
 
 const [VIRGINIA, FRANKFURT, SINGAPORE] = ["us-east4", "europe-west3", "asia-southeast1"];
 const key = "greeting";
-const WATCH = [0, { kind: "watch", key }];
 
 let built: BuiltPlayground;
 
@@ -15,13 +17,20 @@ beforeAll(async () => {
 });
 afterAll(() => built[Symbol.asyncDispose]());
 
-const set = (region, value) => ({ kind: "set", client: "a", region, key, value });
-const get = (region, consistency = "eventual") => ({ kind: "get", client: "b", region, key, consistency });
-const fault = (action) => ({ kind: "fault", action });
-const cutOff = (region) => fault({ kind: "partition", a: region, b: null, oneWay: false });
+const set = (region: string, value: string): UserAction => ({ kind: "set", client: "a", region, key, value });
+const get = (region: string, consistency: ReadLevel = "eventual"): UserAction => ({
+  kind: "get",
+  client: "b",
+  region,
+  key,
+  consistency,
+});
+const fault = (action: FaultAction): UserAction => ({ kind: "fault", action });
+const cutOff = (region: string): UserAction => fault({ kind: "partition", a: region, b: null, oneWay: false });
+const FAILOVER = fault({ kind: "failover", to: parseRegion(FRANKFURT), force: true });
 
-async function open(acts, atMs): Promise<Page> {
-  const page = await openSession(built, { acts: [WATCH, ...acts], atMs });
+async function open(acts: readonly Timed[], atMs: number): Promise<Page> {
+  const page = await openSession(built, { acts: [[0, { kind: "watch", key }], ...acts], atMs });
   await untilReplayed(page);
   return page;
 }
@@ -33,7 +42,7 @@ function answerOf(page: Page, client: "A" | "B"): Promise<string | null> {
     .textContent();
 }
 
-const LOSS = [
+const LOSS: Timed[] = [
   [500, set(VIRGINIA, "kept")],
   [1_000, cutOff(VIRGINIA)],
   [1_100, set(VIRGINIA, "discarded")],
@@ -41,7 +50,7 @@ const LOSS = [
 
 test("labels: a write whose answer does not arrive has an unknown outcome, in one sentence", async () => {
   const deaf = fault({ kind: "partition", a: VIRGINIA, b: SINGAPORE, oneWay: true });
-  const acts = [
+  const acts: Timed[] = [
     [500, set(SINGAPORE, "first")],
     [2_000, set(SINGAPORE, "second")],
     [2_050, deaf],
@@ -60,8 +69,7 @@ test("labels: a write whose answer does not arrive has an unknown outcome, in on
 });
 
 test("labels: after a forced failover the old primary's value is lost, and the new one's is current", async () => {
-  const failover = fault({ kind: "failover", to: FRANKFURT, force: true });
-  await using page = await open([...LOSS, [1_500, failover], [25_000, get(VIRGINIA)]], 26_000);
+  await using page = await open([...LOSS, [1_500, FAILOVER], [25_000, get(VIRGINIA)]], 26_000);
   const cells = page.locator(".clients-watched dl > div");
   expect(await cells.allTextContents()).toEqual(["Virginiadiscarded lost", "Frankfurtkept", "Singaporekept"]);
   expect(await page.locator(".clients-watched .clients-current").count()).toBe(2);
@@ -71,8 +79,8 @@ test("labels: after a forced failover the old primary's value is lost, and the n
 });
 
 test("labels: without a leader an eventual read answers at once, as stale or as unconfirmed", async () => {
-  const noLeader = fault({ kind: "kill", datacenters: ["us-east4-a", "us-east4-b"] });
-  const acts = [
+  const noLeader = fault({ kind: "kill", datacenters: ["us-east4-a", "us-east4-b"].map(parseDatacenterId) });
+  const acts: Timed[] = [
     [500, set(VIRGINIA, "old")],
     [1_000, get(SINGAPORE)],
     [1_500, cutOff(SINGAPORE)],
@@ -86,8 +94,7 @@ test("labels: without a leader an eventual read answers at once, as stale or as 
 });
 
 test("labels: a dismissed notice of lost writes returns when a write is lost again", async () => {
-  const failover = fault({ kind: "failover", to: FRANKFURT, force: true });
-  await using page = await open([...LOSS, [1_500, failover]], 25_000);
+  await using page = await open([...LOSS, [1_500, FAILOVER]], 25_000);
   const notice = page.getByText("1 acknowledged write was lost");
   await notice.getByRole("button", { name: "Dismiss" }).click();
   await notice.waitFor({ state: "detached" });
@@ -102,7 +109,7 @@ test("labels: a card names the region of its call, and the chart names a session
   const card = page.getByRole("region", { name: "Client B" });
   expect(await card.getByRole("combobox").inputValue()).toBe(FRANKFURT);
   await card.getByRole("combobox").selectOption(SINGAPORE);
-  expect(await answerOf(page, "B")).toMatch(/not found in Frankfurt/);
+  expect(await answerOf(page, "B")).toMatch(/not found session, in Frankfurt/);
   await page.getByText("Frankfurt, session reads").waitFor();
 });
 

@@ -179,7 +179,13 @@ test("page: user input is rendered as text", async () => {
     { kind: "event", event: { kind: "acted", id: 1, atMs: 0, act } },
     {
       kind: "event",
-      event: { kind: "ended", id: 1, atMs: 1, outcome: { kind: "failed", code: "invalid_argument", message: text } },
+      event: {
+        kind: "ended",
+        id: 1,
+        atMs: 1,
+        tookMs: 1,
+        outcome: { kind: "failed", code: "invalid_argument", message: text },
+      },
     },
   );
   await page.getByText(text).first().waitFor();

@@ -63,6 +63,13 @@ test("session: a reload reaches the same moment, and Back undoes a Reset to othe
   await untilReplayed(page);
   expect(await stateOf()).toEqual(paused);
 
+  // The actions after a rewind stay in the address.
+  await page.getByRole("slider").press("Home");
+  const acts = [{ act: { kind: "watch" } }, { act: { kind: "set" } }];
+  await expect.poll(momentInAddress, { timeout: 30_000 }).toMatchObject({ atMs: 0, acts });
+  await page.getByRole("slider").press("End");
+  await expect.poll(momentInAddress, { timeout: 30_000 }).toMatchObject({ atMs: expect.closeTo(atMs, 1) });
+
   await page.getByRole("button", { name: "A stale read" }).click();
   await page.getByLabel("Regions", { exact: true }).fill("Ireland, Atlantis");
   await page.getByRole("button", { name: "Reset" }).click();
@@ -119,7 +126,12 @@ test("phone: the stale read, a lesson's result and Pause are on the first screen
 
 test("layout: ten faults take no space from the charts, and cover no region", async () => {
   const acts = Array.from({ length: 10 }, (_, i) => {
-    const action = { kind: "slow-link", a: "us-east4", b: i % 2 ? "europe-west3" : "asia-southeast1", rttMs: 300 + i };
+    const action = {
+      kind: "slow-link",
+      a: "us-east4",
+      b: i % 2 ? "europe-west3" : "asia-southeast1",
+      rttMs: 300 + i,
+    } as const;
     return [100 * (i + 1), { kind: "fault", action }] as const;
   });
   const viewport = { width: 1_280, height: 720 };

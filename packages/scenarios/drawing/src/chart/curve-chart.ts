@@ -36,8 +36,8 @@ export interface CurveChartOptions {
 
 /** Past this ratio of the largest mean to the smallest, a linear axis would flatten the lower curves. */
 const LOGARITHMIC_RATIO = 30;
-/** About the width of a character of a tick. */
-const CHARACTER_WIDTH = 8;
+/** About the width of a character of a tick, on a phone. */
+const CHARACTER_WIDTH = 10;
 const AXIS_LABEL_HEIGHT = 16;
 const FOOT = PLOT.height - PLOT.bottom;
 

@@ -9,8 +9,7 @@ import type { ActionEnd, ActionOutcome, Event, Leg } from "../protocol/update.ts
 import type { Reader, UserAction } from "../protocol/user-action.ts";
 import type { Clients } from "./clients.ts";
 import type { Latencies } from "./latencies.ts";
-import { OPERATION_MS_MAX, READER_OPEN_MS_MAX } from "./limits.ts";
-import { responsesWithin } from "./responses-within.ts";
+import { OPERATION_MS_MAX } from "./limits.ts";
 import { keyFromText, keyIdFromText, textOfValue, valueFromText, versionOfEntry } from "./typed-text.ts";
 import { legsOfWrite, traceWrite } from "./write-path.ts";
 import type { WriteTracer } from "./write-tracer.ts";
@@ -38,10 +37,9 @@ export class ClientOperations {
 
   /** @throws KvorumError — the client cannot be opened */
   async perform(id: number, act: ClientAction): Promise<ActionEnd> {
-    const { clock } = this.#options.cluster;
     if (act.kind === "set" && act.reader !== undefined) {
-      // A reader that connected only after the write would give the write time to reach it.
-      await responsesWithin([this.#use(act.reader, async () => {})], { clock, waitMs: READER_OPEN_MS_MAX });
+      // A reader that connected only after the write would give the write time to reach it. Its read reports any failure.
+      void this.#use(act.reader, async () => {}).catch(() => {});
     }
     return await this.#use(act, async (kv) => {
       const fromMs = this.#nowMs;

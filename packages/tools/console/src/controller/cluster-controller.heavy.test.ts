@@ -59,7 +59,13 @@ async function onStage() {
   return { controller, cluster, until, events, scene, samples, outcomeOf, inflict };
 }
 
-const set = (value: string): UserAction => ({ kind: "set", client: "a", region: VIRGINIA, key: "cart", value });
+const set = (value: string): Extract<UserAction, { kind: "set" }> => ({
+  kind: "set",
+  client: "a",
+  region: VIRGINIA,
+  key: "cart",
+  value,
+});
 const get = (region: string, consistency: "strong" | "eventual"): UserAction => ({
   kind: "get",
   client: "b",
@@ -75,17 +81,18 @@ test("eventual read: the leader's version follows it, with its commit time", asy
   expect(await outcomeOf(get(SINGAPORE, "eventual"))).toMatchObject({ region: SINGAPORE, isStrong: false });
   const verified = await until(() => events().find((event) => event.kind === "verified"));
   expect(written).toMatchObject({ version: { value: "two", versionstamp: verified.latest.versionstamp } });
-  expect(verified.latest.committedAtMs).toBeLessThan(verified.atMs);
+  expect(verified.latest.committedAtMs).toBeLessThan(events().findLast(({ kind }) => kind === "ended")?.atMs ?? 0);
 });
 
-test("write with a reader: the read starts at the acknowledgement, although its client had to be opened", async () => {
+test("write with a reader: the read follows the acknowledgement at once, although its client had to be opened", async () => {
   const { controller, until, events } = await onStage();
   const reader = { client: "b", region: SINGAPORE, consistency: "eventual" } as const;
   controller.act({ kind: "set", client: "a", region: VIRGINIA, key: "cart", value: "one", reader });
   const ends = () => events().filter((event) => event.kind === "ended");
   const read = await until(() => ends()[1]);
   expect(read.outcome).toMatchObject({ kind: "read", value: null });
-  expect(read.atMs - read.tookMs).toBeCloseTo(ends()[0]?.atMs ?? 0);
+  // Far less than the 110 ms that the write takes to Singapore.
+  expect(read.atMs - (ends()[0]?.atMs ?? 0)).toBeLessThan(20);
 });
 
 test("write: a number that would be rounded is refused, and its neighbour is saved", async () => {
@@ -95,6 +102,8 @@ test("write: a number that would be rounded is refused, and its neighbour is sav
     message: expect.stringContaining("cannot be represented exactly"),
   });
   expect(await outcomeOf(set("1234567890123456"))).toMatchObject({ version: { value: "1234567890123456" } });
+  const remedy = await outcomeOf({ ...set('{"$bigint":"12345678901234567890"}'), key: "12345678901234567890" });
+  expect(remedy).toMatchObject({ version: { value: '"12345678901234567890n"' } });
 });
 
 test("strong read: crosses the WAN, and its legs add up to the client's latency", async () => {

@@ -132,8 +132,8 @@ export class ClusterController {
     const end = "outcome" in result ? result : endOf(result, { fromMs: atMs, toMs: this.nowMs });
     this.#tell({ kind: "ended", id, ...end });
     if (act.kind === "set" && act.reader !== undefined && end.outcome.kind === "written") {
-      const read = { kind: "get", key: act.key, ...act.reader } as const;
-      this.repeat({ id: this.#lastId + 1, atMs: this.nowMs, act: read, isAutomatic: true });
+      // It is not recorded, since a replay of the write starts it again.
+      this.act({ kind: "get", key: act.key, ...act.reader });
     }
   }
 

@@ -11,8 +11,6 @@ export const FIRST_ANSWER_MS_MAX = 15_000;
 
 /** Timeout of an operation of the page's clients, in ms. Outlasts an election. */
 export const OPERATION_MS_MAX = 10_000;
-/** How long a write waits for the client of its automatic read to open, in ms. That of a cut-off region may never. */
-export const READER_OPEN_MS_MAX = 3_000;
 /** Timeout of reading the watched key in a region, in ms. No region is further than this from its own clients. */
 export const VALUE_MS_MAX = 500;
 /** A poll waits this long for those values, then shows the previous ones. */

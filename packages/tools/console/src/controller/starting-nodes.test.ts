@@ -40,6 +40,7 @@ function follow(...polls: readonly (readonly [atMs: number, datacenter: Datacent
       topology,
       status,
       starting,
+      lost: [],
       links: [],
       slowDisks: {},
       watched: null,

@@ -2,14 +2,14 @@
 import { bytesToHex } from "@kvorum/base";
 import { encodeKey, type Key } from "@kvorum/keyspace";
 import type { KvEntryMaybe } from "@kvorum/sdk";
-import { findJson } from "@kvorum/sdk/typed-json";
+import { decodeJsonKey, decodeJsonValue, findJson } from "@kvorum/sdk/typed-json";
 import type { KeyVersion } from "../protocol/key-version.ts";
 import { SHOWN_CHARACTERS_MAX } from "./limits.ts";
 
 /** A JSON array is parsed as key parts; any other text is a key with one string part. */
 export function keyFromText(text: string): Key {
-  const typed = valueFromText(text);
-  return Array.isArray(typed) ? typed : [text];
+  const json = text.trimStart().startsWith("[") ? findJson(text) : undefined;
+  return json === undefined ? [text] : decodeJsonKey(json);
 }
 
 /** @throws KvorumError invalid_argument, TypeError — not a valid key */
@@ -17,10 +17,10 @@ export function keyIdFromText(text: string): string {
   return bytesToHex(encodeKey(keyFromText(text)));
 }
 
-/** JSON, or else the text itself: a word needs no quotes. @throws KvorumError invalid_argument — JSON that would be rounded */
+/** Typed JSON, or else the text itself: a word needs no quotes. @throws KvorumError invalid_argument — JSON that would be rounded */
 export function valueFromText(text: string): unknown {
   const json = findJson(text);
-  return json === undefined ? text : json;
+  return json === undefined ? text : decodeJsonValue(json);
 }
 
 export function versionOfEntry({ value, versionstamp, provenance }: KvEntryMaybe<unknown>): KeyVersion {

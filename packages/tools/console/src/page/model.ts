@@ -43,6 +43,8 @@ export class Model {
   readonly events: ReadonlySignal<readonly Event[]>;
   /** A message for the user, shown until dismissed. */
   readonly notice: Signal<string | null> = signal(null);
+  /** What a link to the playground holds. */
+  readonly recording: ReadonlySignal<readonly TimedAction[]> = computed(() => this.#recording.value);
   /** In execution order. */
   readonly records: ReadonlySignal<readonly ActionRecord[]> = computed(() => recordsFrom(this.#events.value));
   readonly state: ReadonlySignal<PageState> = computed(() => {
@@ -50,6 +52,7 @@ export class Model {
     const connection = this.#connection.value;
     return connection === "connected" && datacenters?.every(({ state }) => state === "gone") ? "stopped" : connection;
   });
+  readonly #recording: Signal<readonly TimedAction[]> = signal([]);
   readonly #connection: Signal<Connection> = signal("connected");
   readonly #world: Signal<ClusterInstance | null> = signal(null);
   readonly #time: Signal<TimeState | null> = signal(null);
@@ -106,6 +109,9 @@ export class Model {
           break;
         case "disconnected":
           this.#connection.value = one.connection;
+          break;
+        case "recording":
+          this.#recording.value = one.acts;
           break;
         case "time":
           this.#time.value = one.time;

@@ -17,7 +17,7 @@ export function momentOf(
     topology: preset ?? topology,
     seed: seed ?? 0,
     ...(settings === undefined ? {} : { settings }),
-    acts: acts.filter(({ isAutomatic }) => !isAutomatic).map(({ id, atMs, act }) => ({ id, atMs, act })),
+    acts,
     atMs,
   };
 }

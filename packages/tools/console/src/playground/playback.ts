@@ -123,6 +123,7 @@ export class Playback {
       this.#speed = speed;
     }
     await this.#here.act(act);
+    this.#here.updates.add([{ kind: "recording", acts: this.#here.recording.acts }]);
   }
 
   async #playFrame(): Promise<void> {
@@ -171,6 +172,7 @@ export class Playback {
     const time = { atMs: 0, endMs, way: { atMs: 0, toMs: atMs }, speed: 0, isVirtual: true, traceHash: null };
     this.#options.onUpdates([
       { kind: "world", world },
+      { kind: "recording", acts: inOrder },
       { kind: "time", time },
     ]);
     await this.#begin({ world, acts: inOrder, endMs, cache: new UpdateCache() });

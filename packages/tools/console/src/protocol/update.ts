@@ -177,6 +177,8 @@ export type Update =
   | { readonly kind: "world"; readonly world: ClusterInstance }
   /** From the page's own channel. A `world` update means that it is connected. */
   | { readonly kind: "disconnected"; readonly connection: Exclude<Connection, "connected"> }
+  /** The playground's actions for a link, including those after the present time of a rewind. */
+  | { readonly kind: "recording"; readonly acts: readonly TimedAction[] }
   | { readonly kind: "time"; readonly time: TimeState }
   | { readonly kind: "scene"; readonly scene: Scene }
   | { readonly kind: "sample"; readonly sample: Sample }

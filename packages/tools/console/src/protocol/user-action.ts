@@ -43,6 +43,4 @@ export interface TimedAction {
   readonly id: number;
   readonly atMs: number;
   readonly act: UserAction;
-  /** Another action started it, and does so again in a replay. */
-  readonly isAutomatic?: true;
 }

@@ -1,5 +1,6 @@
 // The console's server. All pages share one controller, which polls the cluster only while a page is connected.
 import { randomBytes } from "node:crypto";
+import { shellWord } from "@kvorum/base";
 import type { Cluster } from "@kvorum/cluster";
 import { LiveCluster } from "@kvorum/launchers";
 import type { ProfileSource } from "@kvorum/profile";
@@ -78,11 +79,15 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   app.use("/api/*", bearerAuth({ token }));
   app.get("/api/news", (context) => {
     const { mode, topology } = cluster;
-    const isCompose = cluster instanceof LiveCluster && cluster.record.site.kind === "containers";
-    const startCommand = isCompose ? "npx kvorum compose up" : "npx kvorum up";
     const world: Update = {
       kind: "world",
-      world: { mode, topology, roundTripsMs: roundTripsMsOf(topology), seed: null, startCommand },
+      world: {
+        mode,
+        topology,
+        roundTripsMs: roundTripsMsOf(topology),
+        seed: null,
+        ...(cluster instanceof LiveCluster && { startCommand: startCommandOf(cluster) }),
+      },
     };
     context.header("content-type", "text/event-stream");
     return context.body(subscribers.admit([world, timeOf(controller), ...history.updates]));
@@ -117,6 +122,13 @@ function addCommandRoute(app: Hono, controller: ClusterController): void {
     controller.act(parseCommand(await context.req.text()));
     return context.body(null, 202);
   });
+}
+
+function startCommandOf({ record: { site, keepsData, directory } }: LiveCluster): string {
+  if (site.kind === "containers") {
+    return "npx kvorum compose up";
+  }
+  return keepsData ? `npx kvorum up --data ${shellWord(directory)}` : "npx kvorum up";
 }
 
 /** A live clock cannot be paused and has no end. */

@@ -32,7 +32,11 @@ export function Answer({ record, history }: { readonly record: ActionRecord; rea
             : <span class="clients-value">{value ?? <em>not found</em>}</span>
           </>
         )}{" "}
-        {"region" in act ? <small>in {placeOf(act.region)}</small> : null}
+        {"region" in act ? (
+          <small>
+            {act.kind === "get" ? `${act.consistency}, ` : ""}in {placeOf(act.region)}
+          </small>
+        ) : null}
       </p>
       {warning === undefined ? null : (
         <p class="clients-warning">

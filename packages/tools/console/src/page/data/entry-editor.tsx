@@ -13,7 +13,8 @@ import type { DraftSlot } from "./use-drafts.ts";
 
 type Status =
   | WriteResult
-  | { readonly kind: "idle" | "pending" | "confirm_delete" }
+  | { readonly kind: "idle" | "pending" }
+  | { readonly kind: "confirm_delete"; readonly versionstamp: string }
   | ({ readonly kind: "failed" } & Failure);
 
 /** A commit of this editor. `text` is null for a deletion. */
@@ -60,12 +61,12 @@ export function EntryEditor({
   }
   const { text, versionstamp } = shown;
   const seen = { database: source.database, id, versionstamp };
-  const update = (next: DraftSlot["draft"], nextStatus: Status = IDLE): void => {
+  const update = (next: DraftSlot["draft"]): void => {
     setDraft(next);
-    setStatus(nextStatus);
+    setStatus(IDLE);
   };
   const write = async (call: Promise<WriteResult>, written: Commit["text"]): Promise<void> => {
-    update({ text, versionstamp }, { kind: "pending" });
+    setStatus({ kind: "pending" });
     const result = await call.catch(failure);
     setStatus(result);
     if (result.kind === "committed") {
@@ -84,7 +85,9 @@ export function EntryEditor({
         <StatusMessage
           status={status}
           onConfirmSave={() => save(true)}
-          onConfirmDelete={() => write(context.api.call("deleteEntry", seen), null)}
+          onConfirmDelete={(shownStamp) =>
+            write(context.api.call("deleteEntry", { ...seen, versionstamp: shownStamp }), null)
+          }
         />
         <div class="entry-actions">
           <button
@@ -94,13 +97,17 @@ export function EntryEditor({
           >
             Save
           </button>
-          <button type="button" disabled={isPending || draft === null} onClick={() => update(null)}>
+          <button
+            type="button"
+            disabled={isPending || (draft === null && status === IDLE)}
+            onClick={() => update(null)}
+          >
             Cancel
           </button>
           <span class="muted" role="status">
             {status.kind === "committed"
               ? isDiscarded
-                ? "Lost in a forced failover."
+                ? "A forced failover discarded your change."
                 : `Committed.${lag}`
               : "Saving keeps any expiry."}
           </span>
@@ -108,7 +115,7 @@ export function EntryEditor({
             type="button"
             class="bad push-right"
             disabled={isPending}
-            onClick={() => update({ text, versionstamp }, { kind: "confirm_delete" })}
+            onClick={() => setStatus({ kind: "confirm_delete", versionstamp })}
           >
             Delete
           </button>
@@ -130,7 +137,7 @@ function TypeAndSize({ type, sizeBytes }: ValueSummary) {
 interface StatusMessageProps {
   readonly status: Status;
   readonly onConfirmSave: () => void;
-  readonly onConfirmDelete: () => void;
+  readonly onConfirmDelete: (versionstamp: string) => void;
 }
 
 function StatusMessage({ status, onConfirmSave, onConfirmDelete }: StatusMessageProps) {
@@ -151,7 +158,7 @@ function StatusMessage({ status, onConfirmSave, onConfirmDelete }: StatusMessage
       return (
         <div class="alert" role="alert">
           This cannot be undone.{" "}
-          <button type="button" onClick={onConfirmDelete}>
+          <button type="button" onClick={() => onConfirmDelete(status.versionstamp)}>
             Delete in all regions
           </button>
         </div>

@@ -120,5 +120,5 @@ test("lesson: after a rewind it reports the rewind instead of explaining undone 
 test("lesson: cannot run on a single-region cluster, and says why", async () => {
   await using channel = await openTestChannel("local");
   const { end } = await playThrough(new LessonRunner(STALE_READ, new Model(channel)));
-  expect(end).toMatchObject({ kind: "stuck", why: expect.stringContaining("two regions") });
+  expect(end).toMatchObject({ kind: "stuck", why: expect.stringContaining("in 2 regions") });
 });

@@ -112,8 +112,12 @@ export class LessonRunner {
     const world = this.#model.world.peek();
     const scene = this.#model.scene.peek();
     const cast = world === null || scene === null ? null : lessonRegionsOf(world.topology, scene.primaryRegion);
-    if (cast === null) {
-      throw new StuckError("This lesson needs a cluster with replicas in two regions, and this one has them in one.");
+    const { regionsMin = 2 } = this.lesson;
+    const regions = new Set(scene?.datacenters.map(({ region }) => region)).size;
+    if (cast === null || regions < regionsMin) {
+      throw new StuckError(
+        `This lesson needs replicas in ${regionsMin} regions, and this cluster has them in ${regions}.`,
+      );
     }
     this.#home = cast.home.region;
     return new Observations(this.#model, cast);

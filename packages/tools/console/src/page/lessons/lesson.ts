@@ -11,6 +11,8 @@ export interface Lesson {
   readonly about: string;
   /** Its impact on other users of a live cluster; null if none. */
   readonly risk: string | null;
+  /** A forced failover needs a majority of the regions. Default: 2. */
+  readonly regionsMin?: number;
   readonly steps: readonly ((seen: Observations) => Step)[];
   readonly closing: (seen: Observations) => readonly string[];
 }

@@ -13,6 +13,7 @@ export const LOST_REGION: Lesson = {
   title: "A lost region, and what it cost",
   about: "The primary region burns down. Which writes are lost, and can you find out?",
   risk: "It stops the whole primary region and forces a failover. Other clients' writes may be lost permanently.",
+  regionsMin: 3,
   steps: [lastOrder, decide, recoveryStep],
   closing: ({ cast: { home } }) => [
     `A write is safe from the loss of a datacenter when it is saved, and from the loss of ${home.name} a moment later, once it is replicated.`,

@@ -1,6 +1,6 @@
 // Keeps the playground's session in the page's address, so that a reload reaches the same moment as a shared link.
 import { KvorumError } from "@kvorum/base";
-import { effect } from "@preact/signals";
+import { computed, effect } from "@preact/signals";
 import { ADDRESS_EVERY_MS } from "../../playground/limits.ts";
 import { fragmentOf, momentOf } from "../../playground/link.ts";
 import type { Model } from "../model.ts";
@@ -11,7 +11,7 @@ export async function findLink(model: Model): Promise<string | null> {
   const time = model.time.peek();
   return world === null || time === null || time.way !== undefined
     ? null
-    : new URL(`#${await fragmentOf(momentOf(world, time, model.records.peek()))}`, location.href).href;
+    : new URL(`#${await fragmentOf(momentOf(world, time, model.recording.peek()))}`, location.href).href;
 }
 
 export function keepAddress(model: Model): void {
@@ -34,8 +34,15 @@ export function keepAddress(model: Model): void {
       hasFailed = true;
     }
   };
+  // Not while time merely passes: the browser's history lists every address.
+  const change = computed(() => {
+    const time = model.time.value;
+    return (
+      time && `${model.world.value?.serial} ${model.events.value.length} ${time.speed === 0 && time.atMs} ${!time.way}`
+    );
+  });
   effect(() => {
-    if (model.time.value !== null && !isScheduled) {
+    if (change.value !== null && !isScheduled) {
       isScheduled = true;
       setTimeout(write, ADDRESS_EVERY_MS);
     }
