@@ -65,10 +65,11 @@ test("nodeProblems: the operator is not told to wait for a node that is no membe
 
 test("nodeProblems: a node without its directory may be stopped only while a healthy majority has the data", () => {
   const voters = ["a", "b", "c"].map((name) => parseDatacenterId(name));
+  const history = { id: "00000000000a", lastIndex: 10, lastCommitAtMs: 1, sizeBytes: 1, unconfirmed: [], others: [] };
   const remedyFor = (...nodes: readonly Partial<NodeStatus>[]): string | undefined => {
     const configuration = { voters, outgoing: [], learners: [] };
     return nodeProblems(
-      voters.map((datacenter, i) => nodeStatus({ datacenter, configuration, ...nodes[i] })),
+      voters.map((datacenter, i) => nodeStatus({ datacenter, configuration, history, ...nodes[i] })),
       "",
     )[0]?.remedy;
   };
