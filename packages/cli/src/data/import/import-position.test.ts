@@ -1,4 +1,4 @@
-import { writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createSharedDirectory } from "@kvorum/runtime/testing";
 import { expect, test } from "vitest";
@@ -16,6 +16,18 @@ test("PositionWriter: the position is kept for --resume until the import complet
   expect(mustReadPosition(input, target)).toEqual(position);
   await writer.remove();
   expect(() => mustReadPosition(input, target)).toThrow("nothing to resume");
+});
+
+test("PositionWriter: imports of one input may complete together", async () => {
+  const input = join(directory, "shared.ndjson");
+  const writers = ["a", "b"].map(() => new PositionWriter(input, () => expect.unreachable()));
+  for (const writer of writers) {
+    await writer.note(position);
+  }
+  const removals = writers.map((writer) => writer.remove());
+  // A third import removes the file after both have found it.
+  rmSync(`${input}.import-position`, { force: true });
+  await expect(Promise.all(removals)).resolves.toHaveLength(2);
 });
 
 test("PositionWriter: an unwritable location is reported once, and nothing fails", async () => {

@@ -134,7 +134,8 @@ export class PositionWriter {
   /** Removes the file once the import is complete. */
   async remove(): Promise<void> {
     if (existsSync(this.#file)) {
-      await rm(this.#file);
+      // Another import of the same input may remove it first.
+      await rm(this.#file, { force: true });
     }
   }
 }
