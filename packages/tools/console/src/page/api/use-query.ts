@@ -54,5 +54,9 @@ export function useQuery<Name extends ApiName>(
       clearTimeout(timer);
     };
   }, [api, key, mode, revision]);
-  return state.key === key ? state : {};
+  if (state.key !== key) {
+    return {};
+  }
+  // Nothing retries a paused call, so its error could be outdated.
+  return mode === "paused" ? { data: state.data } : state;
 }
