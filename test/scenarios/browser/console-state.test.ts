@@ -38,7 +38,7 @@ test("console: a first write shows its own time, a new entry lasts, and the end 
   const databases = page.getByLabel("Database");
   await databases.getByText("temporary").waitFor({ state: "attached" });
   expect(await databases.locator("option").allTextContents()).toEqual([
-    "(default)",
+    "(default) · 0 keys",
     expect.stringMatching(/^kvorum-console\.\w+\.0 · 1 key · temporary$/),
   ]);
   await ui.click("New entry");

@@ -155,7 +155,7 @@ async function useConsole(workplace: Workplace, scenario: string): Promise<void>
   for (const [act, awaited] of [
     [{ kind: "traffic" }, /"hasWrites":true/],
     [{ kind: "set", ...client, key: "greeting", value: "hello" }, /"written"/],
-    [{ kind: "get", ...client, key: "greeting", consistency: "strong" }, /"read","value":"hello"/],
+    [{ kind: "get", ...client, key: "greeting", consistency: "strong" }, /"read"[^}]*"value":"hello"/],
     [{ kind: "delete", ...client, key: "lesson-note" }, /"written"/],
     [{ kind: "enqueue", ...client, value: "order 1" }, /"written"/],
     [{ kind: "listen", ...client }, /"delivered"[^}]*order 1/],
