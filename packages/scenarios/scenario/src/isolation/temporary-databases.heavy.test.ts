@@ -1,5 +1,5 @@
 import type { Cluster, ClusterKv } from "@kvorum/cluster";
-import { readProcessIdentity } from "@kvorum/runtime/platform";
+import { readScopedProcessIdentity } from "@kvorum/runtime/platform";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology } from "@kvorum/wan";
 import { expect, test } from "vitest";
@@ -13,7 +13,7 @@ const regions = [
 ];
 const topology = createTopology({ name: "two", primaryRegion: "us-east4", regions }, { source: "test" });
 /** No process here has this pid. */
-const IN_CONTAINER = { ...readProcessIdentity(), pidScope: "container", pid: 2 ** 30 };
+const IN_CONTAINER = { ...readScopedProcessIdentity(), pidScope: "container", pid: 2 ** 30 };
 
 function open(cluster: Cluster, options: { database?: string } = {}): Promise<ClusterKv> {
   return cluster.openClient({ region: topology.primaryRegion, name: "test", timeoutMs: 5_000, ...options });
@@ -38,8 +38,8 @@ function advance({ clock }: Cluster, durationMs: number): Promise<void> {
 test.each([
   ["elsewhere, with a lease", IN_CONTAINER, true, true],
   ["elsewhere, without a lease", IN_CONTAINER, false, false],
-  ["here, suspended past its lease", readProcessIdentity(), false, true],
-  ["here, killed during its lease", { ...readProcessIdentity(), pid: IN_CONTAINER.pid }, true, false],
+  ["here, suspended past its lease", readScopedProcessIdentity(), false, true],
+  ["here, killed during its lease", { ...readScopedProcessIdentity(), pid: IN_CONTAINER.pid }, true, false],
 ])("temporary databases: of an owner %s", async (_, owner, hasLease, areKept) => {
   await using cluster = await createSimCluster({ topology, seed: 1 });
   const names = ["kvorum-run.0123456789ab", "kvorum-run.0123456789ab.0", "kvorum-run.mine"];

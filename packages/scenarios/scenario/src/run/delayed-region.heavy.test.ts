@@ -33,12 +33,13 @@ function answerText({ answer = [] }: Report): string {
   return answer.map(({ text }) => text).join(" ");
 }
 
-test.each([2_000, 600_000])("a delay of %i ms is named first, measured, and no episode", async (delayMs) => {
+test.each([
+  [2_000, "2 s"],
+  [600_000, "10 minutes"],
+])("a delay of %i ms is named first, measured, and no episode", async (delayMs, text) => {
   const report = await runText(LOAD, topologyOf(delayMs));
   const late = report.regions.find(({ region }) => region === "ap-south-1");
-  expect(answerText(report)).toMatch(
-    new RegExp(`^Mumbai applies writes ${delayMs / 1_000} s late, on purpose\\. From`),
-  );
+  expect(answerText(report)).toMatch(new RegExp(`^Mumbai applies writes ${text} late, on purpose\\. From`));
   expect(report.checks.filter(({ ok }) => !ok)).toEqual([]);
   expect([report.backlogs, report.saturation, late?.probesUnseen]).toEqual([[], [], 0]);
   const predictedMs = late?.visibility.find(({ predicted }) => predicted > 0.5)?.afterMs;
