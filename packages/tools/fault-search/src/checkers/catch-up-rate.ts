@@ -31,10 +31,8 @@ export async function checkCatchUpRate({
   timeline,
   probes,
 }: SimulatedWorld): Promise<readonly Violation[]> {
-  const leader = mustExist(
-    cluster.replicas.find(({ status }) => status.role === "leader"),
-    "a leader",
-  );
+  const findLeader = (): Replica | undefined => cluster.replicas.find(({ status }) => status.role === "leader");
+  let leader = mustExist(findLeader(), "a leader");
   // A voter gets its backlog from Raft, in one append.
   const byRegion = Map.groupBy(cluster.replicas, ({ status }) => status.region);
   const [region, behind = []] =
@@ -59,12 +57,14 @@ export async function checkCatchUpRate({
     healAll: true,
     changes: [{ ...link, bandwidthBytesPerSecond: CATCH_UP.capacityBytesPerSecond }],
   });
-  const preferred = [leader.status.datacenter, ...behind.map(({ status }) => status.datacenter)];
   const sourcesOf = (): readonly (DatacenterId | null)[] => behind.map(({ status }) => status.shipSource);
   const healedAtMs = timeline.nowMs;
   for (let changedAtMs = healedAtMs; timeline.nowMs < changedAtMs + CATCH_UP.settledMs; ) {
     const earlier = sourcesOf();
     await writeFor(everyMs, everyMs);
+    // A connection between the voters that is still waiting for a retransmission can cause an election.
+    leader = findLeader() ?? leader;
+    const preferred = [leader, ...behind].map(({ status }) => status.datacenter);
     const isSettled = sourcesOf().every((source, i) => source === earlier[i] && preferred.some((it) => it === source));
     changedAtMs = isSettled ? changedAtMs : timeline.nowMs;
     if (changedAtMs > healedAtMs + CATCH_UP.reconnectMsMax) {
