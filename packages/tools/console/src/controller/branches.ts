@@ -9,12 +9,18 @@ import { responsesWithin } from "./responses-within.ts";
 
 const FIRST_EPOCH = 0;
 
+type Lineage = ClusterNodeStatus["lineage"];
+
+function lastEpochOf(lineage: Lineage): number {
+  return lineage.at(-1)?.epoch ?? FIRST_EPOCH;
+}
+
 export class Branches {
   readonly #cluster: Cluster;
   readonly #onEvent: (event: Event) => void;
   readonly #published = new Set<string>();
-  /** The status with the latest epoch so far. Its node may have stopped answering since. */
-  #newest: Pick<ClusterNodeStatus, "epoch" | "lineage"> = { epoch: FIRST_EPOCH, lineage: [] };
+  /** The lineage that reaches the latest epoch so far. Its node may have stopped answering since. */
+  #newest: Lineage = [];
 
   constructor(cluster: Cluster, onEvent: (event: Event) => void) {
     this.#cluster = cluster;
@@ -24,11 +30,12 @@ export class Branches {
   /** Also knows of a failover that another program has forced. */
   updateLost({ datacenters }: ClusterStatus): readonly LostRange[] {
     for (const { node } of datacenters) {
-      if (node !== null && node.epoch > this.#newest.epoch) {
-        this.#newest = node;
+      // A node's `epoch` can be ahead of its lineage.
+      if (node !== null && lastEpochOf(node.lineage) > lastEpochOf(this.#newest)) {
+        this.#newest = node.lineage;
       }
     }
-    return abandonedBranches(this.#newest.lineage);
+    return abandonedBranches(this.#newest);
   }
 
   /** Reports each copy of a branch, which a datacenter creates when it returns in a later epoch. Never rejects. */
