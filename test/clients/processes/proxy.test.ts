@@ -35,7 +35,7 @@ function codeBlockOf(page: string, language: "nginx" | "toml"): string {
 
 /** Returns the program's arguments. The directives around the manual's blocks only keep nginx's files in one directory. */
 function configureNginx({ address, node, kvConnect }: Omit<Proxied, symbol>): readonly string[] {
-  const grpc = codeBlockOf("reference/hosts.md", "nginx")
+  const grpc = codeBlockOf("operations/proxies.md", "nginx")
     .replace("listen 7500", `listen ${address}`)
     .replace("127.0.0.1:7400", node.address);
   const http = codeBlockOf("guides/kv-connect.md", "nginx")
@@ -51,7 +51,7 @@ function configureNginx({ address, node, kvConnect }: Omit<Proxied, symbol>): re
 /** Returns the program's arguments, with which it makes no request to the internet. */
 function configureTraefik({ address, node }: Omit<Proxied, symbol>): readonly string[] {
   const file = join(node.directory, "routes.toml");
-  writeFileSync(file, codeBlockOf("reference/hosts.md", "toml").replace("127.0.0.1:7400", node.address));
+  writeFileSync(file, codeBlockOf("operations/proxies.md", "toml").replace("127.0.0.1:7400", node.address));
   const offline = ["--global.checkNewVersion=false", "--global.sendAnonymousUsage=false"];
   return [...offline, `--entryPoints.kvorum.address=${address}`, `--providers.file.filename=${file}`];
 }
