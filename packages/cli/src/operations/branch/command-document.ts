@@ -15,7 +15,7 @@ import { v8Serializer } from "@kvorum/sdk";
 import type { Json, JsonObject } from "@kvorum/sdk/typed-json";
 import { encodeJsonValue } from "@kvorum/sdk/typed-json";
 
-/** A line of an export; names and meaning are in docs/reference/failover.md. */
+/** A line of an export; names and meaning are in docs/operations/operate.md. */
 export interface CommandDocument {
   /** Non-write commands (a queue listener's step, a sweep, a database drop) report only their database. */
   readonly kind: Command["kind"];
