@@ -66,7 +66,7 @@ function configurationPage(): string {
       "for a single node.",
     table(["Field", "Flag and variable", "Type", "Default", "Description"], rows),
     "The election timeout (1 s) and the heartbeat (100 ms) are fixed. `logKeptBytes` affects [disk usage](limits.md#disk-usage). " +
-      "The standard `OTEL_*` variables configure [tracing](telemetry.md#traces).",
+      "The standard `OTEL_*` variables configure [tracing](../operations/observe.md#traces).",
     "## Clients and the command line",
     table(
       ["Variable", "Description"],
