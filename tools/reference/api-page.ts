@@ -97,11 +97,7 @@ function entryBlocks(
     (renamed, entry) => renamed.replace(new RegExp(`\\b${entry.declared.name}\\b`, "g"), entry.heading),
     declared.text,
   );
-  return [
-    `### ${heading}`,
-    DESCRIPTIONS[declared.name] ?? `\`\`\`\`ts\n${withoutModifiers(text)}\n\`\`\`\``,
-    usedEntries.length === 0 ? "" : `See ${usedEntries.map((entry) => linkTo(entry, all)).join(", ")}.`,
-  ];
+  return [`### ${heading}`, DESCRIPTIONS[declared.name] ?? `\`\`\`\`ts\n${withoutModifiers(text)}\n\`\`\`\``];
 }
 
 /** The page says once what is true of nearly every property. */

@@ -1,8 +1,12 @@
 // The reference of the command line, from its tree of commands.
 import type { Command } from "commander";
 import { createCliContext } from "../../packages/cli/src/frame/cli-context.ts";
+import { TOPOLOGY_HELP } from "../../packages/cli/src/input/options.ts";
 import { createProgram } from "../../packages/cli/src/program.ts";
 import { anchorOf, capitalize, code, findRepeatedRows, includesRow, page, prose, type Row, table } from "./markdown.ts";
+
+/** Several commands add their own words to the help of `--topology`. The page has that help once, among the common options. */
+const TOPOLOGY_LINK = "a [topology](#common-arguments-and-options)";
 
 export function cliPage(): string {
   const program = createProgram(createCliContext(() => {}));
@@ -46,7 +50,9 @@ function rowsOf(command: Command): readonly Row[] {
 }
 
 function commandBlocks(command: Command, common: readonly Row[]): readonly string[] {
-  const own = rowsOf(command).filter((row) => !includesRow(common, row));
+  const own = rowsOf(command)
+    .filter((row) => !includesRow(common, row))
+    .map(([name, ...cells]): Row => [name, ...cells.map((cell) => cell.replace(TOPOLOGY_HELP, TOPOLOGY_LINK))]);
   const inherited = command.parent === null ? [] : flagsOfAll(subcommandsOf(command.parent), common);
   const listed = (subject: string, commands: readonly Command[]): string => {
     const flags = flagsOfAll(commands, common).filter((flag) => !inherited.includes(flag));
