@@ -32,8 +32,8 @@ test.for(FILES.filter(({ path }) => extname(path) === ".yaml"))(
   },
 );
 
-test("library: docs/reference/scenario-library.md lists every scenario, and none that is not there", () => {
-  const text = readFileSync(join(LIBRARY_DIRECTORY, "..", "docs", "reference", "scenario-library.md"), "utf8");
-  const listed = [...text.matchAll(/^\| \[[a-z0-9-]+\]\(\.\.\/\.\.\/scenarios\/([a-z0-9-]+\.(?:yaml|ts))\)/gm)];
-  expect(listed.map(([, file]) => file).sort()).toEqual(FILES.map(({ file }) => file).sort());
+test("library: docs/guides/scenarios.md lists every scenario, and none that is not there", () => {
+  const text = readFileSync(join(LIBRARY_DIRECTORY, "..", "docs", "guides", "scenarios.md"), "utf8");
+  const listed = text.match(/(?<=^\|.* `)[a-z0-9-]+(?=`)/gm) ?? [];
+  expect(listed.toSorted()).toEqual(FILES.map(({ name }) => name).sort());
 });
