@@ -62,6 +62,7 @@ export function patchProcess(report: (thrown: unknown) => boolean): void {
 /**
  * An application would parse kvorum's command line as its own. The script's functions run with a copy too, and keep it.
  * Arguments that the script has set or changed are meant for the application.
+ * On Deno, `parseArgs` of node:util still sees kvorum's, unless it gets `args: Deno.args`.
  * @param keptCount the leading entries that are no arguments
  */
 function hideArguments(target: object | undefined, name: string, keptCount: number): void {

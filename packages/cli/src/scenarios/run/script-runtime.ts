@@ -1,5 +1,6 @@
 // Runs a command in the runtime of its script. The manifest or the sources choose it. The other one is tried only if the first
 // cannot load the modules, or lacks an API of Deno that they use while they start.
+// What the first start wrote to an existing cluster remains.
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

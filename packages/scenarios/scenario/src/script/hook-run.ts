@@ -1,4 +1,5 @@
 // Runs a script's setup or teardown as a task, and keeps its check.
+// A queue listener that a teardown starts gets the waiting messages, and fails the teardown by throwing.
 import { formatDuration } from "@kvorum/base";
 import type { ClusterClock } from "@kvorum/cluster";
 import { type Check, leaveUnchecked } from "@kvorum/report";
