@@ -10,7 +10,7 @@ import type { MatchedPart } from "./match-windows.ts";
 import type { QueuedOperations } from "./queued-operations.ts";
 import { hasResends, type RequestQueue, type RequestStep } from "./request-queues.ts";
 
-/** docs/reference/sweeps.md groups these limits into families. A request that may wait in a queue for any time may also time out: `failed`. */
+/** docs/guides/what-if.md groups these limits into families. A request that may wait in a queue for any time may also time out: `failed`. */
 export const LIMITS = {
   pileUp: { effects: ["slower", "failed"], reason: "operations were piling up when time was skipped" },
   sharedLink: {
