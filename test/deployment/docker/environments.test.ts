@@ -28,7 +28,7 @@ const ENVIRONMENT_TIMEOUT_MS = 1_800_000;
 /** Each checkout has 30 ports from 12400 and from 13400, below those of `kvorum up`. */
 const [PORT_OFFSET_FIRST, PORTS_PER_CHECKOUT] = [5_000, 30];
 
-/** What installers and Docker keep, and the data of `kvorum dev` (docs/reference/dev.md). */
+/** What installers and Docker keep, and the data of `kvorum dev` (docs/guides/dev.md). */
 const IGNORED = /\/(?:node_modules|\.docker|\.local\/state\/(?:pnpm|kvorum\/dev))$/;
 
 let toolbox: Toolbox;

@@ -1,4 +1,5 @@
 // Finds the avoidable round trips and the stale reads among the calls of one request.
+// Advice is left out for checked writes, writes that exceed one commit, calls with other I/O between them, and calls of a library or outside a handler.
 import { counted, formatMs, mustExist } from "@kvorum/base";
 import {
   type Advice,

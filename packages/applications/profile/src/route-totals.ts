@@ -1,4 +1,5 @@
 // The totals of one route: measured in the regions that requested it, and estimated for the others.
+// An estimate replaces the round-trip times in other regions' requests without a failed call, and keeps the time between their calls.
 import { DurationHistogram, medianOf } from "@kvorum/measurements";
 import { durationWith } from "./critical-path.ts";
 import { ROUTE_SAMPLES_MAX } from "./limits.ts";
