@@ -1,5 +1,5 @@
 // Rebuilds and scores the built-in round-trip times. Each argument is a latency table, in any form that a topology's `latencies` takes.
-// The sources are in docs/reference/round-trips.md, and the method is in docs/internals/round-trips.md.
+// The sources are in docs/reference/fidelity.md#sources, and the method is in docs/internals/round-trips.md.
 import { writeFileSync } from "node:fs";
 import { DEFAULT_CLIENT_REGIONS, PLACES, placeOf } from "../../packages/core/wan/src/region-places.ts";
 import { findBuiltInRoundTrip } from "../../packages/core/wan/src/region-rtt.ts";

@@ -13,7 +13,7 @@ export interface BuiltInRoundTrip {
 
 export const ROUND_TRIP_SOURCES = "Skyplane and Azure, 2022–2026";
 
-/** The median error against tables of AWS and Google Cloud that the fit did not use. docs/reference/round-trips.md has the method. */
+/** The median error against tables of AWS and Google Cloud that the fit did not use. docs/reference/fidelity.md#error has the method. */
 export const ROUND_TRIP_ERROR_PERCENT = { all: 6, derived: 8 } as const;
 
 /** Two regions of one place are in different buildings, often of different clouds. */

@@ -12,7 +12,7 @@ export const FIND_PROPORTIONAL_SHARE_MIN = 0.75;
 export const FIND_BISECTIONS_MAX = 10;
 /** Sets of regions of one size from which the next size is grown: all of them, for up to two replicas among 63 regions. */
 export const PLACEMENTS_KEPT_MAX = 4_000;
-/** With built-in round trips, a placement within this many percent of the best may be the better one: see docs/reference/round-trips.md. */
+/** With built-in round trips, a placement within this many percent of the best may be the better one: see docs/reference/fidelity.md#error. */
 export const PLACEMENT_ERROR_PERCENT = 7;
 /** The best by arithmetic that are simulated. */
 export const PLACEMENTS_SIMULATED = 5;
