@@ -4,6 +4,9 @@
 // if the others form such a majority. Deletes, which free space, continue until the disks are exhausted.
 //
 // A voter reports a full disk in its heartbeats (peer-heartbeats.ts).
+//
+// A learner that runs out of space during a snapshot discards it, and asks again once it has more. A former voter that returns after a
+// forced failover must first save its quarantined branch, so it serves nothing until it has the space.
 
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
 import { majorityOf, votersOf } from "@kvorum/raft";
