@@ -33,7 +33,7 @@ export const theirs: number = {} as Deno.Kv;
 test("types: a Kv is a Deno.Kv and a Kv of @deno/kv, a program for Deno.Kv compiles with either, and the manual's snippets do", async () => {
   const program = await readFile(new URL("program.ts.txt", import.meta.url), "utf8");
   const guide = await readFile(new URL("../../../docs/guides/use-the-sdk.md", import.meta.url), "utf8");
-  const reference = await readFile(new URL("../../../docs/reference/sdk.md", import.meta.url), "utf8");
+  const reference = await readFile(new URL("../../../docs/reference/clients.md", import.meta.url), "utf8");
   const manual = guide + reference;
   expect(snippetsOf(manual).split("\n").length).toBeGreaterThan(50);
   const errors = await checkTypes({
