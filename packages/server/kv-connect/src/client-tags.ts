@@ -1,4 +1,4 @@
-// Client identity for read audits (docs/reference/tools.md). KV Connect clients send no context, so the nodes record their
+// Client identity for read audits (docs/guides/audit.md). KV Connect clients send no context, so the nodes record their
 // responses. A client is identified by a mark at the end of its data-path token, which every node can read.
 //
 // A name appended to the access token becomes the mark, across nodes and URLs. Otherwise the metadata exchange

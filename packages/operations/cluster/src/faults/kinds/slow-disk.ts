@@ -1,4 +1,6 @@
 // Delays every flush. A null delay removes the fault.
+//
+// A write that starts a new log file needs several flushes, and is delayed by each. A node that shuts down is not delayed.
 
 import { FLUSH_DELAY_MS_MAX } from "@kvorum/storage";
 import { z } from "zod";
