@@ -159,7 +159,7 @@ Atlanta, Copenhagen, Johor Bahru, Malmö and Riyadh are custom regions too,
 unless your topology has a cloud region in that city.
 
 The table must include at least one region that has datacenters.
-Pairs of regions that it lacks keep their [built-in times](round-trips.md).
+Pairs of regions that it lacks keep their [built-in times](fidelity.md#built-in-round-trips).
 Reports and \`kvorum up\` say which rows were used, and which times are not from the table.`;
 
 const REGION_NAMES = `The names below work in \`--region\`, latency tables and lists of regions
@@ -191,7 +191,7 @@ function topologyPage(): string {
   const whole = inputSchemaOf(topologySchema);
   const preset = inputSchemaOf(extendingTopologySchema).properties?.extends ?? {};
   return page("Topology file", [
-    "A YAML file for `--topology`; see the [example](local-clusters.md#topologies). If the file names a preset (a " +
+    "A YAML file for `--topology`; see the [example](../guides/run-a-cluster.md#topologies). If the file names a preset (a " +
       "built-in topology) in `extends`, all other fields are optional. Each field that you set replaces the preset's " +
       "whole field. Only `profile` is merged with the preset's, key by key.",
     ...schemaBlocks({ ...whole, properties: { extends: preset, ...whole.properties } }),
@@ -200,7 +200,7 @@ function topologyPage(): string {
     "## Region names",
     REGION_NAMES,
     "## Cloud regions",
-    "[Round-trip times](round-trips.md) between these places are built in. Some regions are restricted or not yet open. For unlisted regions, " +
+    "[Round-trip times](fidelity.md#built-in-round-trips) between these places are built in. Some regions are restricted or not yet open. For unlisted regions, " +
       "such as those in China, GovCloud or a sovereign cloud, give the times under `links` or `latencies`.",
     placeTable(),
   ]);
