@@ -1,5 +1,4 @@
 // Compares the memory of built checkouts under the same light load, at the same time. Linux only.
-// The method and the result are in docs/reference/benchmark.md.
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
