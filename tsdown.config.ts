@@ -43,6 +43,11 @@ function packageOf(source = ""): string {
   return /packages\/(?:[^/]+\/)?([^/]+)\/src\//.exec(source)?.[1] ?? "shared";
 }
 
+/** After their source package, for readable stack traces. */
+function chunkFileNames({ name, moduleIds }: Rolldown.PreRenderedChunk): string {
+  return `${name === "src" ? packageOf(moduleIds.at(-1)) : name}-[hash].js`;
+}
+
 /** A program that is started by path gets its own output file; other paths are resolved relative to the built files. */
 const filesNamedByPlace = ({ emitsPrograms }: { readonly emitsPrograms: boolean }): Rolldown.Plugin => ({
   name: "files-named-by-place",
@@ -182,6 +187,16 @@ const helperProgramText: Rolldown.Plugin = {
   },
 };
 
+/**
+ * Each is one file, with the modules that it imports and that no earlier one does. By default, what any two entries or commands
+ * share is a file of its own, and Node takes longer to load many small files than to run them.
+ */
+const CHUNK_ROOTS: Readonly<Record<string, RegExp>> = {
+  base: /[\\/]core[\\/]base[\\/]src[\\/].*(?<!\.d)\.ts$|usingCtx/,
+  client: /[\\/]embedded[\\/]src[\\/]open-kv\.ts$/,
+  store: /[\\/]embedded[\\/]src[\\/]local-store\.ts$/,
+};
+
 const published = defineConfig({
   entry: {
     index: "packages/kvorum/src/index.ts",
@@ -211,8 +226,8 @@ const published = defineConfig({
   // The declarations use Node's types, which TypeScript 6 and newer load only on request.
   banner: { dts: '/// <reference types="node" />' },
   outputOptions: {
-    // Named after their source package, for readable stack traces.
-    chunkFileNames: ({ name, moduleIds }) => `${name === "src" ? packageOf(moduleIds.at(-1)) : name}-[hash].js`,
+    chunkFileNames,
+    codeSplitting: { groups: Object.entries(CHUNK_ROOTS).map(([name, test]) => ({ name, test })) },
   },
   copy: Object.entries(PROTO_DIRECTORIES).map(([library, directory]) => ({
     from: join("node_modules", library, directory),
@@ -249,6 +264,7 @@ const sdk = defineConfig({
   name: "sdk",
   entry: "packages/client/sdk/src/index.ts",
   outDir: "dist/sdk",
+  outputOptions: { chunkFileNames },
   // Drops the modules that the client reaches only through an index.ts.
   treeshake: { moduleSideEffects: false },
   copy: ["LICENSE", "packages/client/sdk/README.md"],
@@ -295,11 +311,11 @@ const nodeProcess = defineConfig({
   plugins: [separateTracing, filesNamedByPlace({ emitsPrograms: true }), libraryProtoFiles, asciiOnly, bundledLicenses],
 });
 
-/** The same for `kvorum run` and `kvorum demo`. The programs that they start are those of the main build. */
-const simulationCommands = defineConfig({
+/** The same for the most frequent commands. The programs that they start are those of the main build. */
+const bundledCommands = defineConfig({
   ...nodeProcess,
-  name: "simulation-commands",
-  entry: { "kvorum-simulation": "packages/cli/bin/simulation-entry.cjs" },
+  name: "bundled-commands",
+  entry: { "kvorum-commands": "packages/cli/bin/bundle-entry.cjs" },
   inputOptions: {
     transform: NODE20_TRANSFORM,
     resolve: PREFER_ES_MODULES,
@@ -350,4 +366,4 @@ const racesProcess = defineConfig({
   plugins: [bundledLicenses],
 });
 
-export default [published, sdk, nodeProcess, simulationCommands, devPreload, replayPreload, racesProcess];
+export default [published, sdk, nodeProcess, bundledCommands, devPreload, replayPreload, racesProcess];

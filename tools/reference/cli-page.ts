@@ -9,7 +9,6 @@ import { anchorOf, capitalize, code, findRepeatedRows, includesRow, page, prose,
 const TOPOLOGY_LINK = "a [topology](#common-arguments-and-options)";
 
 export function cliPage(): string {
-  const program = createProgram(createCliContext(() => {}));
   const groups = [...Map.groupBy(subcommandsOf(program), (command) => command.helpGroup().replace(/:$/, ""))];
   const link = (command: Command): string => `[${command.name()}](#${anchorOf(nameOf(command))})`;
   const commands = commandsBelow(program);
@@ -35,6 +34,8 @@ export function cliPage(): string {
     ]),
   ]);
 }
+
+const program = await createProgram(createCliContext(() => {}));
 
 function rowsOf(command: Command): readonly Row[] {
   const help = command.createHelp();

@@ -5,5 +5,5 @@ import { createProgram } from "./program.ts";
 
 /** Runs one command. Never throws. */
 export function main(argv: readonly string[]): Promise<ExitCode> {
-  return runMain(createProgram, argv);
+  return runMain((context) => createProgram(context, argv), argv);
 }

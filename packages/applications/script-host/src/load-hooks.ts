@@ -6,5 +6,10 @@ const FIRST_VERSION_OF_ALL = "26.0.0";
 
 export function canAddLoadHook(version: string = process.versions.node): boolean {
   const first = FIRST_VERSIONS[Number.parseInt(version, 10)] ?? FIRST_VERSION_OF_ALL;
-  return version.localeCompare(first, "en", { numeric: true }) >= 0;
+  return sortable(version) >= sortable(first);
+}
+
+/** localeCompare could do without, but loading a collator would slow the start of every command. */
+function sortable(version: string): string {
+  return version.replaceAll(/\d+/g, (digits) => digits.padStart(4, "0"));
 }

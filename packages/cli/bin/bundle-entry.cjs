@@ -1,6 +1,6 @@
-// The entry of the simulations' bundle. It is CommonJS, so that a public module runs only when a script imports it.
+// The entry of the commands' bundle. It is CommonJS, so that a public module runs only when a script imports it.
 module.exports = {
-  ...require("../src/simulation-main.ts"),
+  ...require("../src/bundled-commands.ts"),
   publicModules: {
     index: () => require("../../kvorum/src/index.ts"),
     register: () => require("../../kvorum/src/register.ts"),
