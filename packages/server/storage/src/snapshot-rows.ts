@@ -1,5 +1,5 @@
 // The rows of a state in the order in which snapshots carry them: table by table, by key within a table.
-import { successorOf } from "@kvorum/base";
+import { sharedCopy, successorOf } from "@kvorum/base";
 import type { StateReader, StateTable } from "@kvorum/kv";
 import type { StateRow } from "@kvorum/replica";
 import { KEY_SIZE_BYTES_MAX, SNAPSHOT_FETCH_GROWTH } from "./limits.ts";
@@ -28,7 +28,7 @@ export function snapshotRows(
         if (rows.length > 0 && bytes > bytesMax) {
           return rows;
         }
-        rows.push({ table, key: key.slice(), value: value.slice() });
+        rows.push({ table, key: sharedCopy(key), value: sharedCopy(value) });
       }
       const last = pairs[limit - 1];
       if (last === undefined) {

@@ -4,10 +4,10 @@ import { KvorumError } from "@kvorum/base";
 import { convertNested, KvU64 } from "@kvorum/keyspace";
 import { v8Serializer } from "../values/v8-serializer.ts";
 import { excerpt } from "./excerpt.ts";
-import { type Form, findForm, isJsonObject, type Json, mapMembers } from "./json-form.ts";
+import { type Form, findForm, isJsonObject, type Json, type JsonObject } from "./json-form.ts";
 
 /**
- * Decodes `document`, a result of parseJson.
+ * Decodes `document`, a result of parseJson. The value shares the parts that have no typed form with it.
  * @throws KvorumError invalid_argument — a typed form with invalid content, a number that is too large, or nesting that
  * is too deep
  */
@@ -17,13 +17,41 @@ export function decodeJsonValue(document: Json): unknown {
 
 function decode(document: Json): unknown {
   if (Array.isArray(document)) {
-    return document.map(decode);
+    return decodeElements(document);
   }
   if (!isJsonObject(document)) {
     return typeof document === "number" && !Number.isFinite(document) ? refuseInfinite() : document;
   }
-  const form = findForm(document);
-  return form === undefined ? mapMembers(document, decode) : decodeForm(form);
+  const names = Object.keys(document);
+  const form = findForm(document, names);
+  return form === undefined ? decodeMembers(document, names) : decodeForm(form);
+}
+
+function decodeElements(array: readonly Json[]): readonly unknown[] {
+  let copy: unknown[] | undefined;
+  for (let i = 0; i < array.length; i++) {
+    const element = array[i] as Json;
+    const decoded = decode(element);
+    if (decoded !== element) {
+      copy ??= [...array];
+      copy[i] = decoded;
+    }
+  }
+  return copy ?? array;
+}
+
+function decodeMembers(object: JsonObject, names: readonly string[]): object {
+  let copy: Record<string, unknown> | undefined;
+  for (const name of names) {
+    const member = object[name] as Json;
+    const decoded = decode(member);
+    if (decoded !== member) {
+      // A spread defines __proto__ as an own member, which the assignment then overwrites like any other.
+      copy ??= { ...object };
+      copy[name] = decoded;
+    }
+  }
+  return copy ?? object;
 }
 
 /** JSON has no infinity: the literal overflowed a double. */
@@ -53,7 +81,7 @@ function decodeForm({ name, content }: Form): unknown {
     case "$v8":
       return v8From(content);
     case "$object":
-      return isJsonObject(content) ? mapMembers(content, decode) : refuse(name, "an object", content);
+      return isJsonObject(content) ? decodeMembers(content, Object.keys(content)) : refuse(name, "an object", content);
   }
 }
 

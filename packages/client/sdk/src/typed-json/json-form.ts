@@ -31,22 +31,8 @@ export interface Form {
   readonly content: Json;
 }
 
-/** The typed form of an object with exactly one member, if it is one. */
-export function findForm(document: JsonObject): Form | undefined {
-  const names = Object.keys(document);
+/** The typed form of an object with exactly one member, if it is one. @param names the object's own */
+export function findForm(document: JsonObject, names: readonly string[] = Object.keys(document)): Form | undefined {
   const name = names.length === 1 ? FORMS.find((form) => form === names[0]) : undefined;
   return name === undefined ? undefined : { name, content: document[name] as Json };
-}
-
-/** A new object with each member converted, treating __proto__ as an ordinary name. */
-export function mapMembers<From, To>(
-  object: { readonly [name: string]: From },
-  convert: (member: From) => To,
-): { readonly [name: string]: To } {
-  // A spread defines __proto__ as an own member, which the assignment then overwrites like any other.
-  const mapped: Record<string, From | To> = { ...object };
-  for (const name of Object.keys(object)) {
-    mapped[name] = convert(object[name] as From);
-  }
-  return mapped as Record<string, To>;
 }

@@ -130,7 +130,7 @@ export function decodeChunkHead(head: Uint8Array): { readonly bytes: number; rea
   return { bytes: reader.uint32(), checksum: reader.uint32() };
 }
 
-/** @throws KvorumError data_corrupt — the bytes are not a valid chunk */
+/** The rows are views of `body`. @throws KvorumError data_corrupt — the bytes are not a valid chunk */
 export function decodeRows(body: Uint8Array): readonly StateRow[] {
   const reader = new ByteReader(body, { what: "rows of a backup", code: "data_corrupt" });
   const rows: StateRow[] = [];
@@ -142,7 +142,7 @@ export function decodeRows(body: Uint8Array): readonly StateRow[] {
         `a row of the backup is in table ${JSON.stringify(table)}, which this release does not know`,
       );
     }
-    rows.push({ table, key: reader.bytes().slice(), value: reader.bytes().slice() });
+    rows.push({ table, key: reader.bytes(), value: reader.bytes() });
   }
   return rows;
 }
