@@ -3,6 +3,7 @@ import type { ByteReader } from "@kvorum/base";
 import { findV8View, openV8, type V8Container, type V8ErrorPart, type V8Visitor, walkV8 } from "@kvorum/keyspace";
 import { type HostObject, restoreHostObject } from "./host-objects.ts";
 import { createView, readLeaf, readNodeView } from "./read-leaf.ts";
+import { readOneByteName } from "./read-string.ts";
 import { DENO_HOST_OBJECT, ERROR_CLASSES } from "./v8-format.ts";
 
 const ERROR_PROPERTIES: Readonly<Record<string, string>> = { m: "message", s: "stack", c: "cause" };
@@ -52,7 +53,10 @@ class ValueBuilder implements V8Visitor {
   }
 
   leaf(tag: string): void {
-    if (tag === "-") {
+    const frame = this.#frame;
+    if (tag === '"' && frame !== null && frame.kind === "o" && frame.key === NO_KEY) {
+      frame.key = readOneByteName(this.#reader);
+    } else if (tag === "-") {
       this.#addHole();
     } else if (tag === "^") {
       this.#addObject(this.#objects[this.#reader.varint()] ?? this.#reader.fail("a reference to an unknown object"));

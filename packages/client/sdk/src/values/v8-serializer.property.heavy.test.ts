@@ -51,3 +51,36 @@ test.prop([fc.jsonValue(), fc.nat()], RUNS)("v8Serializer: a truncated value is 
   const data = v8Serializer.serialize(value);
   expect(() => v8Serializer.deserialize(data.subarray(0, cut % data.length))).toThrow(UndecodableValue);
 });
+
+test.prop([fc.nat(100), fc.constantFrom("a", "é", "€", "\ud800"), fc.nat()], RUNS)(
+  "v8Serializer: strings of every length around the limits of its loops have V8's bytes",
+  (length, character, at) => {
+    const units = Array.from({ length }, (_, i) => (i === at % length ? character.charCodeAt(0) : 0x41 + i));
+    const text = String.fromCharCode(...units);
+    expect(v8Serializer.serialize(text)).toEqual(writtenByV8(text));
+    expect(v8Serializer.deserialize(writtenByV8({ [text]: text }))).toEqual({ [text]: text });
+  },
+);
+
+test.prop([fc.nat()], { numRuns: 10 })("v8Serializer: more names than its cache holds are all read right", (first) => {
+  const value = Object.fromEntries(Array.from({ length: 3000 }, (_, i) => [`k${(first + i).toString(36)}`, i]));
+  const data = writtenByV8([value, { ...value }]);
+  expect(JSON.stringify(v8Serializer.deserialize(data))).toBe(JSON.stringify([value, value]));
+});
+
+test.prop([fc.jsonValue(), fc.jsonValue()], RUNS)(
+  "v8Serializer: written bytes are unaffected by later, nested and failed writes",
+  (outer, inner) => {
+    const earlier = v8Serializer.serialize(inner);
+    expect(() => v8Serializer.serialize([outer, Symbol()])).toThrow("could not be cloned");
+    const withGetter = v8Serializer.serialize({
+      outer,
+      get nested() {
+        return deserialize(v8Serializer.serialize(inner));
+      },
+    });
+    v8Serializer.serialize("x".repeat(withGetter.length));
+    expect(deserialize(earlier)).toEqual(structuredClone(inner));
+    expect(deserialize(withGetter)).toEqual(structuredClone({ outer, nested: inner }));
+  },
+);

@@ -2,6 +2,10 @@
 type Encoding = "latin1" | "utf16le" | "base64" | "base64url";
 
 class BrowserBuffer extends Uint8Array<ArrayBuffer> {
+  write(text: string, encoding: Encoding): void {
+    this.set(bufferFrom(text, encoding));
+  }
+
   override toString(encoding: Encoding = "latin1"): string {
     const text = Array.from(this, (byte) => String.fromCharCode(byte)).join("");
     switch (encoding) {
