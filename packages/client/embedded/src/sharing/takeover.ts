@@ -6,7 +6,7 @@
 //
 // After a lost link every unanswered operation is sent again, in its original order. Commits have ids, so each is applied once.
 // It does no I/O. Time passes in ticks, which a blocked thread does not get, so its own delays never count against the holder.
-import type { ClientId, ErrorCode } from "@kvorum/base";
+import { type ClientId, type ErrorCode, recreated } from "@kvorum/base";
 import { COMMIT_WINDOW_MAX, failedOutcome, isLongPoll, isProbe, type Operation, type Outcome } from "@kvorum/kv";
 import { sizeOfWrite } from "@kvorum/replica";
 import type { CommitSequence } from "@kvorum/sdk/remote";
@@ -67,7 +67,7 @@ const NO_ANSWER_YET: Obstacle = { kind: "busy", message: "the search for the sto
 export class Takeover {
   readonly #options: TakeoverOptions;
   /** In the order of their ids, which are consecutive. */
-  readonly #requests = new Map<number, Request>();
+  #requests = new Map<number, Request>();
   #state: State = { kind: "unlinked" };
   #nextId = 1;
   /** Invariant while linked: every request with a lower id is sent. */
@@ -229,6 +229,7 @@ export class Takeover {
     // The time since the previous tick may have been too short to count.
     const countedMs = this.#nowMs;
     this.#nowMs += CLIENT_TICK_MS;
+    this.#requests = recreated(this.#requests);
     const failure = timeoutIn(state);
     if (failure === undefined || this.#answeredAtMs === countedMs) {
       return;

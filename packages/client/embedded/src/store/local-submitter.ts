@@ -10,6 +10,7 @@ import { realTime } from "@kvorum/runtime";
 import type { Submitter } from "@kvorum/sdk";
 import { pause, SYSTEM_CLOCK } from "@kvorum/sdk/remote";
 import { KEEP_ALIVE_INTERVAL_MS, LOCAL_REGION } from "../limits.ts";
+import { InFlightSet } from "./in-flight-set.ts";
 import { LOCAL_DATACENTER } from "./local-replica.ts";
 
 export interface LocalSubmitterOptions {
@@ -33,7 +34,7 @@ interface End {
 export class LocalSubmitter implements Submitter {
   readonly clientId: ClientId;
   readonly #options: LocalSubmitterOptions;
-  readonly #open = new Set<Open>();
+  readonly #open = new InFlightSet<Open>();
   readonly #keepAlive: NodeJS.Timeout;
   #end: End | null = null;
   #closed = false;
@@ -101,7 +102,7 @@ export class LocalSubmitter implements Submitter {
   /** In-flight writes may be in the log, and reappear at the next start. */
   #giveUp(end: End): void {
     this.#end ??= end;
-    for (const open of [...this.#open]) {
+    for (const open of this.#open.toArray()) {
       const isUnknown = open.operation.kind === "commit" || open.operation.kind === "drop_database";
       const what = `${open.operation.kind} in flight: ${end.message}`;
       this.#answer(open, failedOutcome(isUnknown ? "outcome_unknown" : end.code, what));
