@@ -1,5 +1,5 @@
 // Appends to the leader's own log.
-import { createLogIndex, type WallMs } from "@kvorum/base";
+import { type ByteSource, createLogIndex, type WallMs } from "@kvorum/base";
 import { createEntry, ENTRY_HEADER_BYTES, type Entry, type EntryKind } from "./entry.ts";
 import { UNCOMMITTED_BYTES_MAX } from "./limits.ts";
 import type { LeaderRole } from "./role.ts";
@@ -15,7 +15,7 @@ export function isOverloaded(state: RaftState, payloadBytes: number): boolean {
 export function appendEntry(
   state: RaftState,
   role: LeaderRole,
-  content: { readonly kind: EntryKind; readonly payload: Uint8Array; readonly leaderTimeMs: WallMs },
+  content: { readonly kind: EntryKind; readonly payload: ByteSource; readonly leaderTimeMs: WallMs },
 ): Entry {
   const entry = createEntry({
     epoch: state.epoch,

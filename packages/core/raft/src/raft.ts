@@ -4,7 +4,7 @@
 // The driver reports events (step, tick, propose, readIndex, persisted), then takes a Ready, sends its messages, writes
 // its persist request, and reports when that is durable. Time and randomness are arguments, so a seed and a schedule
 // determine a run.
-import type { DatacenterId, InstantMs, LogIndex, Term, WallMs } from "@kvorum/base";
+import type { ByteSource, DatacenterId, InstantMs, LogIndex, Term, WallMs } from "@kvorum/base";
 import type { Configuration, Membership } from "./configuration.ts";
 import type { Entry } from "./entry.ts";
 import type { RaftMessage } from "./message.ts";
@@ -67,7 +67,7 @@ export interface Raft {
    * Appends one `commands` entry with this payload at the leader. Only such an entry can set leader time back.
    * The entry is committed if `status.commitIndex` reaches its index while the entry there still has its term.
    */
-  propose(payload: Uint8Array, leaderTimeMs: WallMs, now: InstantMs): Proposal;
+  propose(payload: ByteSource, leaderTimeMs: WallMs, now: InstantMs): Proposal;
   /** Like `propose`, for an entry without any effect. */
   proposeNoop(now: InstantMs): Proposal;
   /**

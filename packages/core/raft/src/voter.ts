@@ -2,6 +2,7 @@
 // follower.ts, candidate.ts and leader.ts.
 import {
   assert,
+  type ByteSource,
   broken,
   createInstantMs,
   createLogIndex,
@@ -181,7 +182,7 @@ class RaftVoter implements Raft {
     return this.#state.log.lastLeaderTimeMs;
   }
 
-  propose(payload: Uint8Array, leaderTimeMs: WallMs, now: InstantMs): Proposal {
+  propose(payload: ByteSource, leaderTimeMs: WallMs, now: InstantMs): Proposal {
     return this.#propose({ kind: "commands", payload, leaderTimeMs }, now);
   }
 
@@ -189,7 +190,7 @@ class RaftVoter implements Raft {
     return this.#propose({ kind: "noop", payload: new Uint8Array(0), leaderTimeMs: this.leaderTimeMs }, now);
   }
 
-  #propose(fields: Pick<Entry, "kind" | "payload" | "leaderTimeMs">, now: InstantMs): Proposal {
+  #propose(fields: Pick<Entry, "kind" | "leaderTimeMs"> & { readonly payload: ByteSource }, now: InstantMs): Proposal {
     const state = this.#enter(now);
     if (state.role.role !== "leader") {
       return { ok: false, reason: "not_leader", leader: state.leader };

@@ -13,7 +13,7 @@
 //
 // The frame's `traces`, which earlier releases ignore: for each traced operation, varint request id · string
 // traceparent. Likewise its `options`: varint request id · those of operation-options.ts.
-import { ByteReader, ByteWriter, KvorumError, mustExist, times } from "@kvorum/base";
+import { ByteReader, ByteWriter, KvorumError, mustExist, PartsWriter, times } from "@kvorum/base";
 import {
   isSingleKeyRange,
   singleKeyRange,
@@ -24,7 +24,7 @@ import {
 import {
   type AtomicWrite,
   decodeCommand,
-  encodeCommand,
+  deferWriteCommand,
   findTraceContext,
   type Operation,
   type ReadRange,
@@ -72,7 +72,7 @@ export function packOperations(items: readonly OperationItem[], frameBytes: numb
 export function packSessionFrames(items: readonly OperationItem[], frameBytes: number): readonly CountedFrame[] {
   const frames: CountedFrame[] = [];
   let operationCount = 0;
-  const writer = new ByteWriter();
+  const writer = new PartsWriter();
   let traces: ByteWriter | undefined;
   let options: ByteWriter | undefined;
   const takeFrame = (): void => {
@@ -136,10 +136,13 @@ export function decodeOperations(
 /** The timeout is encoded in whole ms, rounded up. */
 export function writeOperation(writer: ByteWriter, operation: Operation): void {
   switch (operation.kind) {
-    case "commit":
+    case "commit": {
+      const command = operation.command ?? deferWriteCommand(operation.write);
       writeStart(writer, COMMIT, operation.timeoutMs, "");
-      writer.bytes(operation.command ?? encodeCommand({ kind: "write", write: operation.write }));
+      writer.varint(command.length);
+      writer.source(command);
       return;
+    }
     case "read":
       writeRead(writer, operation);
       return;

@@ -1,5 +1,5 @@
 // The production state machine with a snapshot at every log position. Snapshots share structure, so keeping them is cheap.
-import { createEpoch, createLogIndex, createTerm, createWallMs, type Epoch, mustExist } from "@kvorum/base";
+import { createEpoch, createLogIndex, createTerm, createWallMs, type Epoch, joinParts, mustExist } from "@kvorum/base";
 import {
   type Bookmark,
   type Command,
@@ -122,7 +122,7 @@ function accessTo(tables: Tables): StateWriter {
     get: (table, key) => tables[table].get(key),
     range: (table, bounds) => tables[table].range(bounds),
     put: (table, key, value) => {
-      tables[table] = tables[table].with(key, value);
+      tables[table] = tables[table].with(key, joinParts(value));
     },
     remove: (table, key) => {
       tables[table] = tables[table].without(key);

@@ -1,4 +1,4 @@
-import { bytesToHex, createWallMs, hexToBytes } from "@kvorum/base";
+import { bytesToHex, createWallMs, hexToBytes, joinParts } from "@kvorum/base";
 import { parseVersionstampHex } from "@kvorum/keyspace";
 import { expect, test } from "vitest";
 import {
@@ -17,8 +17,8 @@ const RECORD: StoredRecord = {
 };
 
 test("encodeRecord: the version 2 encoding is stable, since stores contain it", () => {
-  expect(bytesToHex(encodeRecord(RECORD, null))).toBe("02" + "01" + "00000000000000050001" + "ff1030");
-  expect(bytesToHex(encodeRecord(RECORD, createWallMs(1)))).toBe(
+  expect(bytesToHex(joinParts(encodeRecord(RECORD, null)))).toBe("02" + "01" + "00000000000000050001" + "ff1030");
+  expect(bytesToHex(joinParts(encodeRecord(RECORD, createWallMs(1))))).toBe(
     "02" + "81" + "00000000000000050001" + "3ff0000000000000" + "ff1030",
   );
 });
@@ -26,7 +26,7 @@ test("encodeRecord: the version 2 encoding is stable, since stores contain it", 
 test.each([null, createWallMs(1_700_000_000_000)])(
   "decodeRecord: returns the record without copying its value",
   (expireAtMs) => {
-    const bytes = encodeRecord(RECORD, expireAtMs);
+    const bytes = joinParts(encodeRecord(RECORD, expireAtMs));
     expect(recordMetadata(bytes)).toEqual({ valueBytes: 3, expireAtMs });
     const decoded = decodeRecord(bytes);
     expect(decoded).toEqual(RECORD);
@@ -35,7 +35,7 @@ test.each([null, createWallMs(1_700_000_000_000)])(
 );
 
 test("recordIsAt: compares the versionstamp alone", () => {
-  const bytes = encodeRecord(RECORD, null);
+  const bytes = joinParts(encodeRecord(RECORD, null));
   expect(recordIsAt(bytes, RECORD.versionstamp)).toBe(true);
   expect(recordIsAt(bytes, parseVersionstampHex("00000000000000050002"))).toBe(false);
 });

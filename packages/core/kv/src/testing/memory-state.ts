@@ -1,6 +1,6 @@
 // An in-memory state store for this package's tests: ordered tables, transactions that can fail, and detection of
 // writes to returned bytes. This package cannot import the store of packages/server/storage.
-import { assert, bytesToHex, equalBytes, hexToBytes } from "@kvorum/base";
+import { assert, bytesToHex, equalBytes, hexToBytes, joinParts } from "@kvorum/base";
 import type { StateReader, StateTable, StateWriter } from "../state/state-access.ts";
 
 type Table = Map<string, Uint8Array>;
@@ -54,7 +54,7 @@ function lend<T>(tables: Tables, work: (writer: StateWriter) => T): T {
         const chosen = (reverse ? keys.reverse() : keys).slice(0, limit);
         return chosen.map((key) => [lendCopy(hexToBytes(key)), lendCopy(tables[table].get(key) ?? new Uint8Array(0))]);
       },
-      put: (table, key, value) => void tables[table].set(bytesToHex(key), new Uint8Array(value)),
+      put: (table, key, value) => void tables[table].set(bytesToHex(key), joinParts(value)),
       remove: (table, key) => void tables[table].delete(bytesToHex(key)),
     });
   } finally {

@@ -1,5 +1,6 @@
 // The undo record of an entry: the previous rows of `records` and `databases`, including dropped databases and expired
 // records. Kept only while eventual reads are held back (adversary.ts), since it costs a read per written row.
+import type { ByteParts } from "@kvorum/base";
 import type { AppliedPosition, StateReader, StateTable, StateWriter } from "@kvorum/kv";
 
 /** The tables that ranges are read from. */
@@ -44,15 +45,15 @@ export class UndoRowsWriter implements StateWriter {
     return [...this.#rows.values()];
   }
 
-  get(table: StateTable, key: Uint8Array): Uint8Array | undefined {
-    return this.#writer.get(table, key);
+  get(table: StateTable, key: Uint8Array, lifetime?: "borrowed"): Uint8Array | undefined {
+    return this.#writer.get(table, key, lifetime);
   }
 
   range(table: StateTable, bounds: Parameters<StateReader["range"]>[1]): ReturnType<StateReader["range"]> {
     return this.#writer.range(table, bounds);
   }
 
-  put(table: StateTable, key: Uint8Array, value: Uint8Array): void {
+  put(table: StateTable, key: Uint8Array, value: ByteParts): void {
     this.#keepFormer(table, key);
     this.#writer.put(table, key, value);
   }

@@ -1,5 +1,5 @@
 // A state store of plain maps, for tests that apply entries: ordered tables, transactions that always succeed.
-import { compareBytes } from "@kvorum/base";
+import { compareBytes, joinParts } from "@kvorum/base";
 import type { StateTable, StateWriter } from "@kvorum/kv";
 import { rowText } from "../adversary/undo-rows.ts";
 import type { StateStore } from "../ports/state-store.ts";
@@ -25,8 +25,7 @@ export class MapState implements Pick<StateStore, "read" | "transact"> {
         .sort(([a], [b]) => (reverse ? compareBytes(b, a) : compareBytes(a, b)));
       return rows.slice(0, limit);
     },
-    put: (table, key, value) =>
-      void this.#rowsOf(table).set(rowText(key), [new Uint8Array(key), new Uint8Array(value)]),
+    put: (table, key, value) => void this.#rowsOf(table).set(rowText(key), [new Uint8Array(key), joinParts(value)]),
     remove: (table, key) => void this.#rowsOf(table).delete(rowText(key)),
   };
 

@@ -2,7 +2,7 @@
 // this both returns space to the file system and migrates a state without checksums.
 //
 // Changes to rows that were already copied are applied to both environments.
-import { compareBytes } from "@kvorum/base";
+import { type ByteParts, compareBytes } from "@kvorum/base";
 import type { StateTable } from "@kvorum/kv";
 import { outOfSpace, type StateRow } from "@kvorum/replica";
 import { type RowPosition, TABLES } from "../snapshot-rows.ts";
@@ -13,7 +13,7 @@ export interface TableChange {
   readonly table: StateTable;
   readonly key: Uint8Array;
   /** Null: the row is removed. */
-  readonly value: Uint8Array | null;
+  readonly value: ByteParts | null;
 }
 
 export class StateRewrite {

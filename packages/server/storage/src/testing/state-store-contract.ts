@@ -379,12 +379,14 @@ function runTransaction(
         writer.remove(table, key);
         next.delete(key.join());
       } else {
-        writer.put(table, key, value);
+        writer.put(table, key, value.length % 2 === 0 ? value : [value.subarray(0, 1), value.subarray(1)]);
         next.set(key.join(), [key, value]);
       }
       changed.set(table, next);
-      expect(writer.get(table, key)).toEqual(value);
+      const owned = writer.get(table, key);
+      expect(writer.get(table, key, "borrowed")).toEqual(value);
       expect(writer.range(table, transaction.range)).toEqual(rangeOfModel(next, transaction.range));
+      expect(owned).toEqual(value);
     }
     if (transaction.aborts) {
       throw new Error("aborted");
