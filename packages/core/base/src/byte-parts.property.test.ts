@@ -45,3 +45,12 @@ test("bytesOf: deferred bytes must have the length that they announce", () => {
   expect(() => bytesOf({ length: 1, writeTo })).toThrow("1 bytes were announced, and 2 written");
   expect(() => bytesOf({ length: 3, writeTo })).toThrow("3 bytes were announced, and 2 written");
 });
+
+test("ByteWriter.fill: the source must fill the target exactly", () => {
+  const source = { length: 3, writeTo: (writer: ByteWriter) => writer.varint(0x4000) };
+  const target = new Uint8Array(3);
+  ByteWriter.fill(target, source);
+  expect(target).toEqual(Uint8Array.of(0x80, 0x80, 1));
+  expect(() => ByteWriter.fill(new Uint8Array(2), source)).toThrow("3 bytes do not fill a target of 2");
+  expect(() => ByteWriter.fill(new Uint8Array(4), source)).toThrow("3 bytes do not fill a target of 4");
+});

@@ -13,7 +13,7 @@
 //
 // The frame's `traces`, which earlier releases ignore: for each traced operation, varint request id · string
 // traceparent. Likewise its `options`: varint request id · those of operation-options.ts.
-import { ByteReader, ByteWriter, KvorumError, mustExist, PartsWriter, times } from "@kvorum/base";
+import { ByteReader, ByteWriter, joinParts, KvorumError, mustExist, PartsWriter, times } from "@kvorum/base";
 import {
   isSingleKeyRange,
   singleKeyRange,
@@ -32,7 +32,7 @@ import {
 } from "@kvorum/kv";
 import { readAuditMetadata, writeAuditMetadata } from "./audit-metadata-codec.ts";
 import { levelOfConsistency, readConsistency, writeConsistency } from "./consistency-codec.ts";
-import type { PackedFrame } from "./frame-codec.ts";
+import type { OutgoingFrame } from "./frame-codec.ts";
 import { findOptions, type OperationOptions, readOptions, writeOptions } from "./operation-options.ts";
 import { readQueueStep, writeQueueStep } from "./queue-codec.ts";
 
@@ -42,7 +42,7 @@ export interface OperationItem {
   readonly operation: Operation;
 }
 
-type CountedFrame = PackedFrame & { readonly operationCount: number };
+type CountedFrame = OutgoingFrame & { readonly operationCount: number };
 
 const FRAME_VERSION = 2;
 const FRAME_KIND_OPERATIONS = 1;
@@ -65,7 +65,7 @@ export function encodeOperations(items: readonly OperationItem[]): Uint8Array {
 
 /** Packs the items in order into at least one frame. A new frame starts once one exceeds `frameBytes`. */
 export function packOperations(items: readonly OperationItem[], frameBytes: number): readonly Uint8Array[] {
-  return packSessionFrames(items, frameBytes).map(({ packed }) => packed);
+  return packSessionFrames(items, frameBytes).map(({ packed }) => joinParts(packed));
 }
 
 /** Packs operations into frames, each with the traces of its operations. */
@@ -77,7 +77,7 @@ export function packSessionFrames(items: readonly OperationItem[], frameBytes: n
   let options: ByteWriter | undefined;
   const takeFrame = (): void => {
     frames.push({
-      packed: writer.take(),
+      packed: writer.takeParts(),
       operationCount,
       ...(traces && { traces: traces.take() }),
       ...(options && { options: options.take() }),

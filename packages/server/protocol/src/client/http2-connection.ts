@@ -12,7 +12,7 @@ import {
 import { connect as connectTcp, isIP, type Socket } from "node:net";
 import { unescape as percentDecode } from "node:querystring";
 import { connect as connectTls, type SecureContext } from "node:tls";
-import { KvorumError } from "@kvorum/base";
+import { type ByteSource, KvorumError } from "@kvorum/base";
 import { CONNECTION_WINDOW_BYTES, STREAM_WINDOW_BYTES } from "../limits.ts";
 import { type CallFailure, explainConnectionFailure, STATUS } from "./call-error.ts";
 import { socketLookup } from "./host-lookup.ts";
@@ -29,7 +29,7 @@ export interface CallEvents {
 
 export interface Call {
   /** @param onWritten called once the kernel has the message */
-  write(message: Uint8Array, onWritten?: () => void): void;
+  write(message: ByteSource, onWritten?: () => void): void;
   /** Half-closes the call, after a last message if one is given. */
   end(message?: Uint8Array): void;
   cancel(failure?: CallFailure): void;

@@ -1,14 +1,14 @@
 // gRPC's length-prefixed messages: a compression flag, a 32-bit big-endian length, the message.
-import { KvorumError } from "@kvorum/base";
+import { type ByteSource, ByteWriter, KvorumError } from "@kvorum/base";
 import { MESSAGE_BYTES_MAX } from "../limits.ts";
 
 export const PREFIX_BYTES = 5;
 
-export function frameMessage(message: Uint8Array): Buffer {
+export function frameMessage(message: ByteSource): Buffer {
   const framed = Buffer.allocUnsafe(PREFIX_BYTES + message.length);
   framed[0] = 0;
   framed.writeUInt32BE(message.length, 1);
-  framed.set(message, PREFIX_BYTES);
+  ByteWriter.fill(new Uint8Array(framed.buffer, framed.byteOffset + PREFIX_BYTES, message.length), message);
   return framed;
 }
 

@@ -12,7 +12,7 @@
 import { KvorumError } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
 import type { SessionEvents, SessionStream } from "../connections.ts";
-import { type PackedFrame, sessionFrameCodec } from "../frame-codec.ts";
+import { deferSessionFrame, type PackedFrame, sessionFrameCodec } from "../frame-codec.ts";
 import {
   PROXIED_CALL_AGE_MS_MAX,
   PROXIED_CALL_BYTES_MAX,
@@ -75,13 +75,13 @@ export class SessionCalls implements SessionStream {
     }
     if (this.#direct !== null) {
       for (const frame of packSessionFrames(items, SESSION_FRAME_BYTES)) {
-        this.#direct.call.write(sessionFrameCodec.encode(frame));
+        this.#direct.call.write(deferSessionFrame(frame));
       }
       return;
     }
     for (const [use, alike] of Map.groupBy(items, useOf)) {
       for (const frame of packSessionFrames(alike, PROXIED_FRAME_BYTES)) {
-        const message = sessionFrameCodec.encode(frame);
+        const message = deferSessionFrame(frame);
         const target = this.#callWithSpace(use, PREFIX_BYTES + message.length);
         target.sentBytes += PREFIX_BYTES + message.length;
         target.unanswered += frame.operationCount;
@@ -169,7 +169,7 @@ export class SessionCalls implements SessionStream {
   #sendReceipt(from: SessionCall, item: OutcomeItem): void {
     const { requestId } = item;
     from.offers.set(requestId, item);
-    from.call.write(sessionFrameCodec.encode({ packed: NOTHING, receipt: requestId }), () => {
+    from.call.write(deferSessionFrame({ packed: NOTHING, receipt: requestId }), () => {
       if (!this.#events.wasBlockedSince?.(requestId)) {
         this.#settleOffer(from, requestId, true);
       }
