@@ -94,7 +94,7 @@ export const QUEUE_LISTED_DEFAULT = 20;
 /** A profile.json lists up to 20,000 calls of about 1 kB each when indented. */
 export const PROFILE_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Records of `bench bulk` and `bench import`: each takes up to 5 kB of temporary disk space. */
+/** Records of `bench import`: each takes up to 5 kB of temporary disk space. */
 export const BENCH_RECORDS_MAX = 10_000_000;
 
 /** Runs of one sweep or of `run --seeds`: hours of work. The reports of a scenario's seeds, about 100 kB each, are held together. */

@@ -4,24 +4,22 @@ import type { BenchReport, GrowthBenchOptions } from "@kvorum/bench";
 import type { ClusterRecord } from "@kvorum/launchers";
 import type { Column } from "@kvorum/report/table";
 import { type OutputFile, openOutputFile, resolveOutputPath } from "@kvorum/runtime/files";
-import { Argument, type Command } from "commander";
+import { Argument, type Command, InvalidArgumentError } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { CliCommand, integerBetween } from "../input/options.ts";
 import { BENCH_RECORDS_MAX, DAY_MS } from "../limits.ts";
 import { formatTable } from "../output/table.ts";
 
-const PARTS = ["cluster", "kv-connect", "embedded", "growth", "tls", "bulk", "import"] as const;
+const PARTS = ["cluster", "features", "growth", "tls", "import"] as const;
 type Part = (typeof PARTS)[number];
 
 /** How long each takes, and with --quick. */
 const MINUTES: Readonly<Record<Part, readonly [full: number, quick: number]>> = {
   cluster: [6, 1],
-  "kv-connect": [2, 1],
-  embedded: [2, 1],
+  features: [6, 3],
   growth: [4, 2],
   tls: [3, 1],
-  bulk: [1, 1],
   import: [2, 1],
 };
 
@@ -30,12 +28,14 @@ const PART_OPTIONS = [
   { key: "chart", flag: "--chart", parts: ["growth"] },
   { key: "large", flag: "--large", parts: ["growth"] },
   { key: "goClient", flag: "--go-client", parts: ["cluster"] },
-  { key: "records", flag: "--records", parts: ["bulk", "import"] },
+  { key: "records", flag: "--records", parts: ["import"] },
+  { key: "only", flag: "--only", parts: ["features"] },
 ] as const;
 
 interface MeasureOptions extends GrowthBenchOptions {
   readonly goClient: boolean;
   readonly recordCounts: readonly number[];
+  readonly only: RegExp;
 }
 
 interface BenchCommandOptions extends OutputOptions {
@@ -44,17 +44,18 @@ interface BenchCommandOptions extends OutputOptions {
   readonly large?: boolean;
   readonly goClient?: boolean;
   readonly records?: readonly number[];
+  readonly only?: RegExp;
 }
 
 export function createBenchCommand(context: CliContext): Command {
   return new CliCommand("bench")
-    .description("benchmark throughput and latency without the emulated WAN; compare with etcd or Deno if installed")
+    .description("benchmark kvorum without the emulated WAN; compare with etcd, Deno or BullMQ if installed")
     .addArgument(
       new Argument(
         "[part]",
-        "what to measure: cluster (the SDK against three datacenters), kv-connect (a Deno program against one " +
-          "datacenter), embedded (the in-process store), growth (how costs grow with size), tls (the cost of TLS), " +
-          "bulk (import, backup and export), or import (from a KV Connect URL, compared with a file)",
+        "what to measure: cluster (throughput and latency of three datacenters), features (the CPU time of each feature " +
+          "through each interface; needs Linux), growth (how costs grow with size), tls (the cost of TLS), " +
+          "or import (from a KV Connect URL, compared with a file)",
       )
         .choices(PARTS)
         .default("cluster"),
@@ -64,25 +65,45 @@ export function createBenchCommand(context: CliContext): Command {
     .option("--large", "growth: also measure ten million keys, which takes several minutes and 3 GB of disk")
     .option("--go-client", "cluster: also measure etcd with its own Go client; needs Go")
     .option(
+      "--only <pattern>",
+      "features: measure only the rows whose name matches this regular expression",
+      parsePattern,
+    )
+    .option(
       "--records <count>",
-      "bulk, import: the number of records; repeat it for a growth curve (default: 200000 and 1000000, with --quick 50000 and 100000)",
+      "import: the number of records; repeat it for a growth curve (default: 1000000, with --quick 100000)",
       (text: string, counts: readonly number[] = []) => [...counts, integerBetween(1, BENCH_RECORDS_MAX)(text)],
     )
     .sharedOptions("json")
     .examples(
       "kvorum bench",
-      "kvorum bench kv-connect",
-      "kvorum bench embedded",
+      "kvorum bench features",
+      "kvorum bench features --only embedded",
       "kvorum bench growth --chart growth.html",
-      "kvorum bench bulk --records 20000 --records 200000",
+      "kvorum bench import --records 20000 --records 200000",
       "kvorum bench --quick --json",
     )
     .action((part: Part, options: BenchCommandOptions) => runBenchCommand(context, part, options));
 }
 
+function parsePattern(text: string): RegExp {
+  try {
+    return new RegExp(text);
+  } catch (error) {
+    throw new InvalidArgumentError(KvorumError.from(error).message);
+  }
+}
+
 async function runBenchCommand(context: CliContext, part: Part, options: BenchCommandOptions): Promise<void> {
   await runInterruptible(context, options, async (interruption) => {
-    const { quick = false, large = false, goClient = false, records: recordCounts = [], chart } = options;
+    const {
+      quick = false,
+      large = false,
+      goClient = false,
+      records: recordCounts = [],
+      only = /(?:)/,
+      chart,
+    } = options;
     const misplaced = PART_OPTIONS.find(
       (option) => !option.parts.some((it) => it === part) && options[option.key] !== undefined,
     );
@@ -93,10 +114,12 @@ async function runBenchCommand(context: CliContext, part: Part, options: BenchCo
       );
     }
     const chartFile = chart === undefined ? null : openOutputFile(resolveOutputPath(context.directory, chart), "w");
-    context.stderr.write(`this takes about ${counted(MINUTES[part][quick ? 1 : 0], "minute")}\n`);
+    if (options.only === undefined) {
+      context.stderr.write(`this takes about ${counted(MINUTES[part][quick ? 1 : 0], "minute")}\n`);
+    }
     const report = await measure(
       part,
-      { quick, large, goClient, recordCounts, interruption, onProgress: context.progress.show },
+      { quick, large, goClient, recordCounts, only, interruption, onProgress: context.progress.show },
       chartFile,
     ).finally(() => chartFile?.abort());
     return describe(context, report);
@@ -109,14 +132,10 @@ async function measure(part: Part, options: MeasureOptions, chartFile: OutputFil
   switch (part) {
     case "cluster":
       return await bench.runBench(options);
-    case "kv-connect":
-      return await bench.runKvConnectBench(options);
-    case "embedded":
-      return await bench.runEmbeddedBench(options);
+    case "features":
+      return await bench.runFeaturesBench({ ...options, cliProgram });
     case "tls":
       return await bench.runTlsBench({ ...options, writeCertificates });
-    case "bulk":
-      return await bench.runBulkBench({ ...options, cliProgram });
     case "import":
       return await bench.runImportBench({ ...options, cliProgram });
     case "growth": {

@@ -67,7 +67,7 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   cert: "create a development CA, certificates and a root token",
   token: "manage access tokens",
   sim: "test kvorum itself by deterministic simulation",
-  bench: "benchmark throughput and latency",
+  bench: "benchmark throughput, latency and CPU time",
   completion: "print a shell completion script",
 };
 

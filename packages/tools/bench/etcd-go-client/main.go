@@ -1,5 +1,6 @@
-// The etcd benchmark program with etcd's own client. It runs the same tasks as ../src/etcd/etcd-program.ts: one JSON task
-// per line of standard input, one JSON rate per line of standard output. Its argument is the URL of an etcd node.
+// The benchmark program in Go: one JSON task per line of standard input, one JSON result per line of standard output. Its arguments
+// are a mode and the address of a node. `rates` runs the tasks of ../src/etcd/etcd-program.ts with etcd's own client. `etcd` and
+// `kvorum` run those of features.go.
 package main
 
 import (
@@ -19,10 +20,10 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// As in ../src/workload/spread-keys.ts.
+// As in ../src/store-task.ts.
 const keyStride = 7919
 
-// StoreTask of ../src/workload/store-task.ts.
+// StoreTask of ../src/store-task.ts.
 type task struct {
 	Operation     string
 	InFlight      int
@@ -40,17 +41,29 @@ type rate struct {
 }
 
 func main() {
-	client, err := clientv3.New(clientv3.Config{Endpoints: os.Args[1:]})
-	check(err)
-	tasks, rates := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
+	mode, address := os.Args[1], os.Args[2]
+	if mode == "kvorum" {
+		serveFeatures(dialKvorum(address))
+		return
+	}
+	client := must(clientv3.New(clientv3.Config{Endpoints: []string{address}}))
+	if mode == "etcd" {
+		serveFeatures(etcdStore{client})
+		return
+	}
+	serve(func(t task) any { return measureClosedLoop(t, operationOf(client, t)) })
+}
+
+func serve[Task any](perform func(Task) any) {
+	tasks, results := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
 	for {
-		var next task
+		var next Task
 		err := tasks.Decode(&next)
 		if err == io.EOF {
 			return
 		}
 		check(err)
-		check(rates.Encode(measureClosedLoop(next, operationOf(client, next))))
+		check(results.Encode(perform(next)))
 	}
 }
 
@@ -101,6 +114,11 @@ func measureClosedLoop(t task, operation func(number int64) error) rate {
 	}
 	slices.Sort(all)
 	return rate{PerSecond: float64(len(all)) / t.DurationMs * 1000, P50Ms: all[len(all)/2], P99Ms: all[len(all)*99/100]}
+}
+
+func must[T any](value T, err error) T {
+	check(err)
+	return value
 }
 
 func check(err error) {

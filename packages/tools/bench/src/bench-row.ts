@@ -4,7 +4,7 @@ import type { Rate } from "./closed-loop.ts";
 
 export interface BenchRow {
   readonly name: string;
-  readonly unit: "per s" | "ms" | "MB";
+  readonly unit: "per s" | "ms" | "µs" | "MB";
   readonly value: number;
   /** The baseline or peer result for the same load, run and unit; null if the row is a baseline or has none. */
   readonly floor: number | null;

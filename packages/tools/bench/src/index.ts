@@ -1,12 +1,10 @@
 export { measureDisk } from "./baselines/fdatasync.ts";
 export type { BenchReport, BenchRow } from "./bench-row.ts";
 export { measureClosedLoop } from "./closed-loop.ts";
-export { runEmbeddedBench } from "./embedded/run-embedded-bench.ts";
+export { runFeaturesBench } from "./features/run-features-bench.ts";
 export { growthReport } from "./growth/growth-curve.ts";
 export { growthPage } from "./growth/growth-page.ts";
 export { type GrowthBenchOptions, runGrowthBench } from "./growth/run-growth-bench.ts";
 export { runImportBench } from "./kv-connect/run-import-bench.ts";
-export { runKvConnectBench } from "./kv-connect/run-kv-connect-bench.ts";
 export { runBench } from "./run-bench.ts";
-export { runBulkBench } from "./run-bulk-bench.ts";
 export { runTlsBench } from "./run-tls-bench.ts";

@@ -32,12 +32,6 @@ export interface BaselinePlan {
 export const FLOOR_FULL_PLAN: BaselinePlan = { warmupMs: 2_000, windowMs: 1_500 };
 export const FLOOR_QUICK_PLAN: BaselinePlan = { warmupMs: 500, windowMs: 500 };
 
-/** Concurrency levels for a Deno program: 1, and the 16 of the performance target. */
-export const KV_CONNECT_LEVELS = [1, 16] as const;
-
-/** Concurrency levels for the embedded store: 1, and the 64 of the performance target. */
-export const EMBEDDED_LEVELS = [1, 64] as const;
-
 /** Durations for a run of interleaved programs. */
 export interface SideBySidePlan {
   /** Per side, before its first window, in ms. */
@@ -84,11 +78,15 @@ export const COMPILE_MS = 3_000;
 export const GROWTH_FULL_PLAN: SideBySidePlan = { warmupMs: 2_000, windowMs: 1_000, rounds: 3 };
 export const GROWTH_QUICK_PLAN: SideBySidePlan = { warmupMs: 1_000, windowMs: 300, rounds: 3 };
 
-/** Records that are imported, backed up and exported, unless the user sets a count. */
-export const BULK_FULL_RECORDS = 200_000;
-export const BULK_QUICK_RECORDS = 50_000;
-/** Random bytes in such a record: in base64, they make its line about 1 kB long. */
-export const BULK_RANDOM_BYTES = 690;
+/**
+ * A window of `bench features` ends when it has used this much CPU time, so that the 10 ms resolution of a process's clock matters
+ * equally little on a busy machine and for a task that mostly waits for the disk. The first warm-up counts operations instead, as
+ * V8 does before it optimizes a function.
+ */
+export const FEATURES_FULL_PLAN = { warmupOperations: 3_000, windowCpuMs: 300, rounds: 2 };
+export const FEATURES_QUICK_PLAN = { warmupOperations: 100, windowCpuMs: 100, rounds: 1 };
+/** How long a client runs between two checks of that time, in ms. */
+export const FEATURE_SLICE_MS = 100;
 
 /** Records of the import by URL, unless the user sets a count. */
 export const IMPORT_FULL_RECORDS = 1_000_000;
@@ -100,7 +98,7 @@ export const HEAP_SAMPLE_INTERVAL_MS = 250;
 
 /** Pause between windows, so that the backlog of one is not measured in the next. */
 export const SETTLE_MS = 100;
-/** Startup timeout for three etcd nodes, in ms: several elections on a busy machine. */
+/** Timeout for etcd's start and for its catch-up, in ms: several elections on a busy machine. */
 export const ETCD_START_MS_MAX = 30_000;
 /** A child that has not responded by then is hung: twice the longest task. */
 export const CHILD_TIMEOUT_MS = 90_000;

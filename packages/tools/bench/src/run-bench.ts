@@ -13,7 +13,7 @@ import {
   IN_FLIGHT_LEVELS,
   SIDE_BY_SIDE_QUICK_PLAN,
 } from "./limits.ts";
-import { startClusterProgram, startEtcdProgram, startExecutable } from "./process/program-client.ts";
+import { startClusterProgram, startEtcdProgram, startGoProgram } from "./process/program-client.ts";
 import { measure, startTask } from "./process/run-task.ts";
 import { measureSideBySide, type SideBySide, type SideRounds } from "./side-by-side/measure-side-by-side.ts";
 import { sideBySideReport } from "./side-by-side/side-by-side-report.ts";
@@ -42,9 +42,9 @@ export async function runBench(options: ClusterBenchOptions): Promise<BenchRepor
     }
     const go = options.goClient ? await buildGoClient(directory, options) : null;
     options.onProgress("starting three nodes of etcd");
-    await using etcd = await startEtcd(directory, signal);
+    await using etcd = await startEtcd(directory, 3, signal);
     using peer = startEtcdProgram(etcd.url, signal);
-    using goClient = go?.status === "built" ? startExecutable(go.program, etcd.url, signal) : null;
+    using goClient = go?.status === "built" ? startGoProgram(go.program, etcd.url, signal) : null;
     const secondPeer = goClient === null ? undefined : { name: "etcd's Go client", client: goClient };
     const skipped = go?.status === "skipped" ? [go.reason] : [];
     return sideBySideReport(await measureCluster({ peer, secondPeer }, options), {

@@ -1,4 +1,4 @@
-// What a program that has a Kv open may be asked to measure: the same in Deno and in Node.
+// What a program that has a Kv open may be asked to measure.
 
 /** Coprime to every key count in use, so that n operations touch each of n keys once. */
 const KEY_STRIDE = 7_919;
@@ -8,11 +8,8 @@ export function spreadOver(keys: number, number: number): number {
   return (number * KEY_STRIDE) % keys;
 }
 
-/**
- * `check_and_set`: an atomic write that checks the value it replaces. `list`: pages of LIST_PAGE_ROWS, counted in rows.
- * `fill`: sequential atomic writes of FILL_KEYS keys each, to populate a large store.
- */
-export type StoreOperation = "set" | "get" | "get_eventual" | "check_and_set" | "list" | "fill";
+/** `fill`: sequential atomic writes of FILL_KEYS keys each, to populate a large store. */
+export type StoreOperation = "set" | "get" | "get_eventual" | "fill";
 
 /** Keys that one operation of `fill` sets. */
 export const FILL_KEYS = 500;

@@ -1,4 +1,4 @@
-// Three etcd nodes on loopback for the length of one run, with etcd's own defaults: every write is flushed by a majority.
+// etcd nodes on loopback for the length of one run, with etcd's own durability: every write is flushed by a majority.
 import { type ChildProcess, execFile, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
@@ -37,12 +37,15 @@ export async function buildGoClient(directory: string, { interruption, onProgres
 }
 
 const HOST = "127.0.0.1";
-const NAMES = ["etcd-a", "etcd-b", "etcd-c"] as const;
 const POLL_MS = 100;
 
 export interface EtcdCluster extends AsyncDisposable {
   /** The leader's URL, so that requests are not forwarded. */
   readonly url: string;
+  /** Of the voters. */
+  readonly pids: readonly number[];
+  /** Resolves with the new node's pid when it has applied the leader's log. */
+  addLearner(): Promise<number>;
 }
 
 /** The etcd version on the PATH; null if there is none. */
@@ -56,18 +59,16 @@ export function findEtcd(): string | null {
  * @throws KvorumError deadline_exceeded — no leader is elected
  * @throws the signal's reason, when it is aborted
  */
-export async function startEtcd(directory: string, signal: AbortSignal): Promise<EtcdCluster> {
-  const ports = await findFreePorts(
-    Array.from({ length: 2 * NAMES.length }, () => 0),
-    HOST,
-  );
-  const nodes = NAMES.map((name, i) => ({
-    name,
-    clientUrl: urlAt(ports[2 * i]),
-    peerUrl: urlAt(ports[2 * i + 1]),
-  }));
-  const peers = nodes.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join();
-  const processes = nodes.map((node) => startNode(node, { directory, peers }));
+export async function startEtcd(directory: string, voters: number, signal: AbortSignal): Promise<EtcdCluster> {
+  // The last one is for a learner.
+  const nodes = await planNodes(voters + 1);
+  const processes: ChildProcess[] = [];
+  const start = (node: EtcdNode, members: readonly EtcdNode[]): number => {
+    const started = startNode(node, { directory, members, isNew: processes.length < voters });
+    processes.push(started);
+    return mustExist(started.pid, "the pid of etcd");
+  };
+  const learner = mustExist(nodes.pop(), "the learner");
   // Leaves no process behind, even on an abrupt exit.
   const killAll = (): void => processes.forEach((node) => void node.kill("SIGKILL"));
   process.once("exit", killAll);
@@ -76,13 +77,20 @@ export async function startEtcd(directory: string, signal: AbortSignal): Promise
     process.off("exit", killAll);
   };
   try {
-    return {
-      url: await findLeader(
-        nodes.map(({ clientUrl }) => clientUrl),
-        signal,
-      ),
-      [Symbol.asyncDispose]: stop,
+    const pids = nodes.map((node) => start(node, nodes));
+    const url = await poll("elect a leader", signal, () => findLeader(nodes));
+    const addLearner = async (): Promise<number> => {
+      const member = { peerURLs: [learner.peerUrl], isLearner: true };
+      await poll("accept a learner", signal, () => post(`${url}/v3/cluster/member/add`, member));
+      const { raftIndex } = await poll("report its status", signal, () => statusOf(url));
+      const pid = start(learner, [...nodes, learner]);
+      await poll("bring a learner up to date", signal, async () => {
+        const status = await statusOf(learner.clientUrl);
+        return Number(status?.raftAppliedIndex) >= Number(raftIndex) ? status : undefined;
+      });
+      return pid;
     };
+    return { url, pids, addLearner, [Symbol.asyncDispose]: stop };
   } catch (error) {
     await stop();
     throw error;
@@ -95,23 +103,41 @@ interface EtcdNode {
   readonly peerUrl: string;
 }
 
-function urlAt(port: number | undefined): string {
-  return `http://${HOST}:${mustExist(port, "a free port")}`;
+interface EtcdStatus {
+  readonly header?: { readonly member_id?: string };
+  readonly leader?: string;
+  readonly raftIndex?: string;
+  readonly raftAppliedIndex?: string;
+}
+
+async function planNodes(count: number): Promise<EtcdNode[]> {
+  const ports = await findFreePorts(Array(2 * count).fill(0), HOST);
+  const urlAt = (i: number): string => `http://${HOST}:${mustExist(ports[i], "a free port")}`;
+  return Array.from({ length: count }, (_, i) => ({
+    name: `etcd-${i}`,
+    clientUrl: urlAt(2 * i),
+    peerUrl: urlAt(2 * i + 1),
+  }));
 }
 
 function startNode(
   { name, clientUrl, peerUrl }: EtcdNode,
-  { directory, peers }: { readonly directory: string; readonly peers: string },
+  cluster: { readonly directory: string; readonly members: readonly EtcdNode[]; readonly isNew: boolean },
 ): ChildProcess {
   const settings = {
     name,
-    "data-dir": join(directory, name),
+    "data-dir": join(cluster.directory, name),
     "listen-client-urls": clientUrl,
     "advertise-client-urls": clientUrl,
     "listen-peer-urls": peerUrl,
     "initial-advertise-peer-urls": peerUrl,
-    "initial-cluster": peers,
+    "initial-cluster": cluster.members.map((member) => `${member.name}=${member.peerUrl}`).join(),
+    "initial-cluster-state": cluster.isNew ? "new" : "existing",
     "log-level": "error",
+    // As in Deno KV.
+    "max-txn-ops": 1_000,
+    // etcd keeps every revision, and the default of 2 GiB may not hold a run's large values.
+    "quota-backend-bytes": 8e9,
   };
   const args = Object.entries(settings).map(([setting, value]) => `--${setting}=${value}`);
   return spawn("etcd", args, { stdio: "ignore" });
@@ -125,30 +151,38 @@ async function end(node: ChildProcess): Promise<void> {
   }
 }
 
-async function findLeader(urls: readonly string[], signal: AbortSignal): Promise<string> {
+/** Retries `attempt` until it has a result. */
+async function poll<T>(goal: string, signal: AbortSignal, attempt: () => Promise<T | undefined>): Promise<T> {
   const endMs = performance.now() + ETCD_START_MS_MAX;
   while (performance.now() < endMs) {
     signal.throwIfAborted();
-    const isLeader = await Promise.all(urls.map(leads));
-    const leader = urls[isLeader.indexOf(true)];
-    if (leader !== undefined) {
-      return leader;
+    const result = await attempt();
+    if (result !== undefined) {
+      return result;
     }
     await pause(POLL_MS);
   }
-  throw new KvorumError(
-    "deadline_exceeded",
-    `three etcd nodes on ${HOST} elected no leader within ${ETCD_START_MS_MAX} ms`,
-  );
+  throw new KvorumError("deadline_exceeded", `etcd on ${HOST} did not ${goal} within ${ETCD_START_MS_MAX} ms`);
 }
 
-/** False as well while the node does not answer yet. */
-async function leads(url: string): Promise<boolean> {
+async function findLeader(nodes: readonly EtcdNode[]): Promise<string | undefined> {
+  const statuses = await Promise.all(nodes.map(({ clientUrl }) => statusOf(clientUrl)));
+  const leads = (status?: EtcdStatus): boolean =>
+    status?.leader !== undefined && status.leader === status.header?.member_id;
+  return nodes[statuses.findIndex(leads)]?.clientUrl;
+}
+
+function statusOf(url: string): Promise<EtcdStatus | undefined> {
+  return post(`${url}/v3/maintenance/status`, {});
+}
+
+/** Undefined while the node refuses the request or does not respond. */
+async function post<Result extends object>(url: string, request: object): Promise<Result | undefined> {
   try {
-    const response = await fetch(`${url}/v3/maintenance/status`, { method: "POST", body: "{}" });
-    const { header, leader } = (await response.json()) as { header?: { member_id?: string }; leader?: string };
-    return leader !== undefined && leader === header?.member_id;
+    const response = await fetch(url, { method: "POST", body: JSON.stringify(request) });
+    const result = (await response.json()) as Result;
+    return response.ok ? result : undefined;
   } catch {
-    return false;
+    return undefined;
   }
 }

@@ -12,9 +12,18 @@ interface ReferenceEngine {
   open(path: string, inMemory: boolean | undefined, debug: boolean): number;
   snapshotRead(databaseId: number, request: Uint8Array, debug: boolean): Promise<Uint8Array>;
   atomicWrite(databaseId: number, request: Uint8Array, debug: boolean): Promise<Uint8Array>;
+  startWatch(databaseId: number, request: Uint8Array, debug: boolean): Promise<number>;
+  dequeueNextWatchMessage(databaseId: number, watchId: number, debug: boolean): Promise<Uint8Array>;
 }
 
 type Call = (request: Uint8Array) => Promise<Uint8Array>;
+
+/** Starts a watch. The result waits for its next message. */
+type Watch = (request: Uint8Array) => Promise<() => Promise<Uint8Array>>;
+
+/** Node's defaults would throttle concurrent large values, and refuse them beyond 10 MB. */
+const HTTP2_OPTIONS = { maxSessionMemory: 1_000, settings: { initialWindowSize: 4 * 1024 * 1024 } };
+const SESSION_WINDOW_BYTES = 16 * 1024 * 1024;
 
 /** Outlasts the process, so that a client never has to refresh. */
 const VALID_UNTIL = "2999-01-01T00:00:00Z";
@@ -37,9 +46,15 @@ export function startReferenceServer({ directory, protocol }: ReferenceOptions):
     "/data/snapshot_read": (request) => engine.snapshotRead(database, request, false),
     "/data/atomic_write": (request) => engine.atomicWrite(database, request, false),
   };
+  const watch: Watch = async (request) => {
+    const id = await engine.startWatch(database, request, false);
+    return () => engine.dequeueNextWatchMessage(database, id, false);
+  };
   const server =
     protocol === "http2"
-      ? createServer().on("stream", (stream, headers) => void answer(stream, headers, calls))
+      ? createServer(HTTP2_OPTIONS)
+          .on("session", (session) => session.setLocalWindowSize(SESSION_WINDOW_BYTES))
+          .on("stream", (stream, headers) => void answer(stream, headers, { calls, watch }))
       : createHttp1Server((request, response) => void answerHttp1(request, response, calls));
   return new Promise((resolve, reject) => {
     server.once("error", reject);
@@ -53,7 +68,7 @@ export function startReferenceServer({ directory, protocol }: ReferenceOptions):
 async function answer(
   stream: ServerHttp2Stream,
   headers: IncomingHttpHeaders,
-  calls: Readonly<Record<string, Call>>,
+  { calls, watch }: { readonly calls: Readonly<Record<string, Call>>; readonly watch: Watch },
 ): Promise<void> {
   // Ignores errors of disconnected clients.
   stream.on("error", () => {});
@@ -61,6 +76,9 @@ async function answer(
   const chunks: Buffer[] = [];
   for await (const chunk of stream) {
     chunks.push(chunk as Buffer);
+  }
+  if (path === "/data/watch") {
+    return await streamWatch(stream, await watch(Buffer.concat(chunks)));
   }
   const call = calls[path];
   if (call === undefined) {
@@ -70,6 +88,16 @@ async function answer(
   const body = await call(Buffer.concat(chunks));
   stream.respond({ ":status": 200, "content-type": contentTypeOf(path) });
   stream.end(body);
+}
+
+async function streamWatch(stream: ServerHttp2Stream, next: () => Promise<Uint8Array>): Promise<void> {
+  stream.respond({ ":status": 200, "content-type": "application/octet-stream" });
+  while (!stream.destroyed) {
+    const message = await next();
+    const length = Buffer.alloc(4);
+    length.writeUInt32LE(message.length);
+    stream.write(Buffer.concat([length, message]));
+  }
 }
 
 async function answerHttp1(
@@ -89,7 +117,7 @@ function contentTypeOf(path: string): string {
 function metadata(): Uint8Array {
   return Buffer.from(
     JSON.stringify({
-      version: 2,
+      version: 3,
       databaseId: "00000000-0000-4000-8000-000000000000",
       endpoints: [{ url: "/data", consistency: "strong" }],
       token: "none",

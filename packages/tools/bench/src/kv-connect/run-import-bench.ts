@@ -16,9 +16,16 @@ import {
   VALUE_BYTES,
 } from "../limits.ts";
 import { startTask } from "../process/run-task.ts";
-import type { BulkBenchOptions } from "../run-bulk-bench.ts";
+import type { BenchOptions } from "../start-cluster.ts";
 import { findDeno, hasReferenceEngine, REFERENCE_PACKAGE } from "./find-peers.ts";
 import { REFERENCE_FILE } from "./reference-server.ts";
+
+export interface ImportBenchOptions extends BenchOptions {
+  /** Empty: the default count. */
+  readonly recordCounts: readonly number[];
+  /** The path of the `kvorum` program. */
+  readonly cliProgram: string;
+}
 
 const BESIDE = "from a file";
 const NO_SOURCE = `the import by URL: Deno or ${REFERENCE_PACKAGE} is not installed here (npm install deno @deno/kv)`;
@@ -55,14 +62,14 @@ interface Usage {
 interface Job {
   readonly directory: string;
   readonly records: number;
-  readonly options: BulkBenchOptions;
+  readonly options: ImportBenchOptions;
 }
 
 /**
  * @throws KvorumError — the error of the source's server or of a command
  * @throws the signal's reason — on abort; no process is left running
  */
-export async function runImportBench(options: BulkBenchOptions): Promise<BenchReport> {
+export async function runImportBench(options: ImportBenchOptions): Promise<BenchReport> {
   const { recordCounts, quick, interruption } = options;
   const deno = findDeno();
   if (deno === null || !hasReferenceEngine()) {

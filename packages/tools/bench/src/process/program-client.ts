@@ -3,36 +3,16 @@ import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { createInterface, type Interface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
-import { isErrorCode, KvorumError } from "@kvorum/base";
+import { isErrorCode, KvorumError, mustExist } from "@kvorum/base";
 import { addressesOf, type ClusterRecord } from "@kvorum/launchers";
 import type { Rate } from "../closed-loop.ts";
 import type { StoreTask } from "../store-task.ts";
 
-const DENO_PROGRAM = fileURLToPath(new URL("../kv-connect/deno-program.ts", import.meta.url));
 const CLUSTER_PROGRAM = fileURLToPath(new URL("../workload/cluster-program.ts", import.meta.url));
 const ETCD_PROGRAM = fileURLToPath(new URL("../etcd/etcd-program.ts", import.meta.url));
-const EMBEDDED_PROGRAM = fileURLToPath(new URL("../embedded/embedded-program.ts", import.meta.url));
+const EMBEDDED_PROGRAM = fileURLToPath(new URL("../workload/embedded-program.ts", import.meta.url));
 /** The error is at the end of a program's output. */
 const ERROR_OUTPUT_CHARACTERS_MAX = 2_000;
-
-/** The database that a Deno program opens by default. */
-export interface DenoDatabase {
-  /** The URL of a KV Connect server, or a file. */
-  readonly path: string;
-  /** Required for a URL. */
-  readonly accessToken?: string;
-}
-
-/** @param deno the path of the Deno executable */
-export function startDenoProgram(
-  deno: string,
-  { path, accessToken = "" }: DenoDatabase,
-  signal: AbortSignal,
-): ProgramClient {
-  const args = ["run", "--unstable-kv", "--allow-all", "--no-lock", "--quiet", DENO_PROGRAM];
-  const environment = { DENO_KV_DEFAULT_PATH: path, DENO_KV_ACCESS_TOKEN: accessToken, NO_COLOR: "1" };
-  return new ProgramClient(deno, { args, environment, signal });
-}
 
 /** On the embedded store in `directory`. */
 export function startEmbeddedProgram(directory: string, signal: AbortSignal): ProgramClient {
@@ -54,9 +34,9 @@ export function startEtcdProgram(url: string, signal: AbortSignal): ProgramClien
   return startNodeProgram(ETCD_PROGRAM, url, signal);
 }
 
-/** A compiled program that takes its target as the only argument. */
-export function startExecutable(file: string, target: string, signal: AbortSignal): ProgramClient {
-  return new ProgramClient(file, { args: [target], environment: {}, signal });
+/** etcd's Go client. @param url of one node */
+export function startGoProgram(file: string, url: string, signal: AbortSignal): ProgramClient {
+  return new ProgramClient(file, { args: ["rates", url], environment: {}, signal });
 }
 
 function startNodeProgram(program: string, target: string, signal: AbortSignal): ProgramClient {
@@ -89,6 +69,10 @@ export class ProgramClient implements Disposable {
     this.#process.stderr.on("data", (text: Buffer) => this.#appendErrorOutput(`${text}`));
     this.#closed = new Promise((resolve) => this.#process.once("close", resolve));
     this.#lines = createInterface({ input: this.#process.stdout });
+  }
+
+  get pid(): number {
+    return mustExist(this.#process.pid, "the pid of a benchmark program");
   }
 
   measure(task: StoreTask): Promise<Rate> {

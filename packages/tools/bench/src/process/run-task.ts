@@ -10,6 +10,7 @@ const TASK_PROGRAM = fileURLToPath(new URL("../task-program.ts", import.meta.url
 /** A process that has done its task; it lives on (an echo server serves) until it is disposed of. */
 export interface FinishedChild<Kind extends Task["kind"]> extends AsyncDisposable {
   readonly result: TaskResults[Kind];
+  readonly pid: number;
 }
 
 /**
@@ -29,7 +30,7 @@ export async function startTask<Kind extends Task["kind"]>(
   }, CHILD_TIMEOUT_MS);
   try {
     const result = await program.request<TaskResults[Kind]>(task, task.kind);
-    return { result, [Symbol.asyncDispose]: () => program.kill() };
+    return { result, pid: program.pid, [Symbol.asyncDispose]: () => program.kill() };
   } catch (error) {
     await program.kill();
     signal.throwIfAborted();
