@@ -117,14 +117,20 @@ export function bytesFrom(name: string, content: Json): Buffer {
  * A date alone means midnight UTC, as in JavaScript. Any other time without a zone is ambiguous. Databases and Python
  * write a space for the T.
  */
-const INSTANT = /^((?:[+-]\d{2})?\d{4}-\d{2}-\d{2})(?:[T ]\d{2}:\d{2}(?::\d{2}(?:\.\d+)?)?(?:Z|[+-]\d{2}:?\d{2}))?$/;
+const INSTANT =
+  /^((?:[+-]\d{2})?\d{4})-(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])(?:[T ]\d{2}:\d{2}(?::\d{2}(?:\.\d+)?)?(?:Z|[+-]\d{2}:?\d{2}))?$/;
 
 /** @throws KvorumError invalid_argument — not an ISO 8601 instant, or a nonexistent date */
 export function dateFrom(content: Json): Date {
-  const [text = "", day = ""] = INSTANT.exec(typeof content === "string" ? content : "") ?? [];
+  const [text = "", year, month, day] = INSTANT.exec(typeof content === "string" ? content : "") ?? [];
   const date = new Date(text.replace(" ", "T"));
-  const isInCalendar = !Number.isNaN(date.getTime()) && new Date(day).toISOString().startsWith(day);
+  const isInCalendar = !Number.isNaN(date.getTime()) && Number(day) <= daysIn(Number(year), Number(month));
   return isInCalendar ? date : refuse("$date", 'an ISO 8601 instant, such as "2026-01-31T12:00:00Z"', content);
+}
+
+/** The calendar repeats after 400 years, and Date.UTC would take the year 4 for 1904. */
+function daysIn(year: number, month: number): number {
+  return new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
 }
 
 function numberFrom(content: Json): number {

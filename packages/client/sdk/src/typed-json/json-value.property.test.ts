@@ -79,6 +79,9 @@ test("encodeJsonValue: types that only structured clone supports are encoded as 
 
 test.each([
   ["2026-01-31", "2026-01-31T00:00:00.000Z"],
+  ["2024-02-29", "2024-02-29T00:00:00.000Z"],
+  ["0000-02-29", "0000-02-29T00:00:00.000Z"],
+  ["-000004-02-29", "-000004-02-29T00:00:00.000Z"],
   ["2026-01-31T12:30Z", "2026-01-31T12:30:00.000Z"],
   ["2026-01-31 12:30:00.5+05:30", "2026-01-31T07:00:00.500Z"],
 ])("decodeJsonValue: the date %s is the instant %s", (text, instant) => {
@@ -93,6 +96,8 @@ test.each([
   { $date: "yesterday" },
   { $date: "04.03.2024" },
   { $date: "2026-02-30" },
+  { $date: "2100-02-29" },
+  { $date: "0001-13-13" },
   { $date: "2026-01-31T12:30:00" },
   { $map: [["only a key"]] },
   { $set: {} },
