@@ -195,7 +195,7 @@ const CHUNK_ROOTS: Readonly<Record<string, RegExp>> = {
   base: /[\\/]core[\\/]base[\\/]src[\\/].*(?<!\.d)\.ts$|usingCtx/,
   client: /[\\/]embedded[\\/]src[\\/]open-kv\.ts$/,
   // The store shares these with the connection to a cluster, and neither may load the other.
-  codecs: /[\\/]protocol[\\/]src[\\/](?:frame|operation|outcome)-codec\.ts$/,
+  codecs: /[\\/]protocol[\\/]src[\\/].*(?:(?:frame|operation|outcome)-codec|message-framing)\.ts$/,
   store: /[\\/]embedded[\\/]src[\\/]local-store\.ts$/,
 };
 
