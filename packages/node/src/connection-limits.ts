@@ -1,7 +1,7 @@
 // The connection limits of a node's two ports, and their metrics.
 import { readFileSync } from "node:fs";
 import { ConnectionLimit } from "@kvorum/transport";
-import { Counter, Gauge, type Registry } from "prom-client";
+import { Counter, Gauge, type Registry } from "@prometheus-io/client";
 import { CONNECTIONS_MAX_DEFAULT, CONNECTIONS_MAX_MIN, FILE_DESCRIPTORS_RESERVED } from "./limits.ts";
 
 export type ConnectionLimits = Readonly<Record<"grpc" | "http", ConnectionLimit>>;

@@ -1,5 +1,5 @@
 import { NO_GUARD } from "@kvorum/access";
-import { Registry } from "prom-client";
+import { Registry } from "@prometheus-io/client";
 import { expect, test } from "vitest";
 import { startHttp } from "./http.ts";
 

@@ -5,7 +5,7 @@ import { findBearer, NO_CERTIFICATE, type Refusal } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
 import { HTTP_STATUS, type HttpRequest, type HttpResponse, type KvConnect } from "@kvorum/kv-connect";
 import { type ConnectionLimit, type Protection, remoteKeyOf } from "@kvorum/transport";
-import { collectDefaultMetrics, type Registry } from "prom-client";
+import { collectDefaultMetrics, type Registry } from "@prometheus-io/client";
 import { type HttpServer, startHttpServer } from "./http-server.ts";
 
 export interface HttpOptions {

@@ -15,9 +15,9 @@ const TOPOLOGY = {
   primaryRegion: "us-east4",
   regions: [{ region: "us-east4", datacenters: ["virginia"] }],
 };
-/** These violate Prometheus naming conventions, and are kept for compatibility. */
-const OLD_NAMES =
-  /^(?:kvorum_(?:quorum|(?:ship|durable|replication)_lag|staleness|(?:freshness|rpo_exposure)_age)_ms|nodejs_active_\w+_total) /;
+/** These violate Prometheus naming conventions. Ours are kept for compatibility, and the client library names the others. */
+const EXEMPT_NAMES =
+  /^(?:kvorum_(?:quorum|(?:ship|durable|replication)_lag|staleness|(?:freshness|rpo_exposure)_age)_ms|nodejs_active_\w+_total|nodejs_eventloop_utilization_\w+) /;
 
 const read = (file: string): string => readFileSync(join(DIRECTORY, file), "utf8");
 const alerts: readonly { alert: string; expr: string }[] = parse(read("alerts.yaml")).groups[0].rules;
@@ -83,10 +83,10 @@ test("alerts: each has a unit test", () => {
   expect(alerts.filter(({ alert }) => !read("alerts.test.yaml").includes(`alertname: ${alert}\n`))).toEqual([]);
 });
 
-test("promtool: it objects to the old names only", ({ skip }) => {
+test("promtool: it objects to the exempt names only", ({ skip }) => {
   skip(lacksPromtool, NO_PROMTOOL);
   const objections = promtool(["check", "metrics"], scrape).printed.split("\n");
-  expect(objections.filter((line) => !OLD_NAMES.test(line))).toEqual([]);
+  expect(objections.filter((line) => !EXEMPT_NAMES.test(line))).toEqual([]);
 });
 
 test("promtool: the rules are valid, and every expression of the dashboard parses", ({ skip }) => {

@@ -1,6 +1,6 @@
 // A Prometheus histogram that costs two additions on the hot path. Labels, units and cumulative counts are computed at
 // scrape time.
-import type { Metric, Registry } from "prom-client";
+import type { Metric, Registry } from "@prometheus-io/client";
 
 type Labels = Readonly<Record<string, string | number>>;
 
@@ -21,7 +21,7 @@ export const MS_PER_SECOND = 1_000;
 
 export function registerHistogram(registry: Registry, { name, help, series }: HistogramOptions): void {
   const get = (): object => ({ name, help, type: "histogram", values: series.flatMap((one) => one.samples(name)) });
-  // The counts of prom-client's own histogram cannot be set. A registry needs only these members of a metric.
+  // The counts of the library's own histogram cannot be set. A registry needs only these members of a metric.
   registry.registerMetric({ name, get } as unknown as Metric);
 }
 

@@ -1,6 +1,6 @@
 // Prometheus metrics of the node's own history, and of other histories that it has heard from.
 import type { HistoryStatus, HistorySummary } from "@kvorum/replica";
-import { Gauge, type Registry } from "prom-client";
+import { Gauge, type Registry } from "@prometheus-io/client";
 import { MS_PER_SECOND } from "./duration-buckets.ts";
 import { registerGauge } from "./scraped.ts";
 

@@ -1,7 +1,7 @@
 // Prometheus histograms for docs/reference/measurements.md. They are cumulative over the node's lifetime, whereas
 // packages/server/measurements is windowed and exact.
 import type { ReadVerdict, VerdictObserver } from "@kvorum/measurements";
-import type { Registry } from "prom-client";
+import type { Registry } from "@prometheus-io/client";
 import { DurationBuckets, registerHistogram } from "./duration-buckets.ts";
 
 /**

@@ -3,7 +3,7 @@ import type { Certificates, Refusal } from "@kvorum/access";
 import { countMessages } from "@kvorum/kv";
 import type { StateStore, StorageStatus } from "@kvorum/replica";
 import type { NodeIdentity } from "@kvorum/transport";
-import { Counter, Gauge, type Registry } from "prom-client";
+import { Counter, Gauge, type Registry } from "@prometheus-io/client";
 import manifest from "../../../../package.json" with { type: "json" };
 import { MS_PER_SECOND } from "./duration-buckets.ts";
 import { registerCounter, registerGauge } from "./scraped.ts";

@@ -3,7 +3,7 @@
 
 import { mustExist } from "@kvorum/base";
 import { isTimed, OPERATION_LABELS, type OperationLabel, type OutcomeLabel } from "@kvorum/kv";
-import { Counter, type Registry } from "prom-client";
+import { Counter, type Registry } from "@prometheus-io/client";
 import { DurationBuckets, registerHistogram } from "./duration-buckets.ts";
 import { OPERATION_BUCKETS_MS } from "./limits.ts";
 

@@ -1,5 +1,5 @@
+import { Registry } from "@prometheus-io/client";
 import { pino } from "pino";
-import { Registry } from "prom-client";
 import { expect, test } from "vitest";
 import { OPERATION_LOG_INTERVAL_MS, SLOW_OPERATION_MS } from "./limits.ts";
 import { OperationMetrics } from "./operation-metrics.ts";

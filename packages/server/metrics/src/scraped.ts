@@ -1,5 +1,5 @@
 // Metrics without labels whose value is read at scrape time.
-import { Counter, Gauge, type Registry } from "prom-client";
+import { Counter, Gauge, type Registry } from "@prometheus-io/client";
 
 export function registerGauge(registry: Registry, name: string, help: string, read: () => number): void {
   new Gauge({
