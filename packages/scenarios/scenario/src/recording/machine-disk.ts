@@ -1,6 +1,7 @@
 // The flushes of a cluster on this machine. All its datacenters share one drive, which real ones do not.
 import { formatMs } from "@kvorum/base";
 import { type Distribution, DRIVE, DurationHistogram } from "@kvorum/measurements";
+import { FLUSH_WAKE_UPS } from "../limits.ts";
 
 export class MachineDisk {
   readonly #flushes = new DurationHistogram();
@@ -12,11 +13,14 @@ export class MachineDisk {
     }
   }
 
-  /** The durations of the flushes; null unless the drive is slow. */
-  findSlowFlushes(): Distribution | null {
+  /**
+   * The durations of the flushes; null unless the drive is slow.
+   * @param wakeDelayMs how long a node typically waited for a CPU, which is not the drive's time
+   */
+  findSlowFlushes(wakeDelayMs: number): Distribution | null {
     const isSlow =
       this.#flushes.count >= DRIVE.flushesMin &&
-      this.#flushes.percentileMs(100 * DRIVE.quickShare) >= DRIVE.slowFlushMsMin;
+      this.#flushes.percentileMs(100 * DRIVE.quickShare) - FLUSH_WAKE_UPS * wakeDelayMs >= DRIVE.slowFlushMsMin;
     return isSlow ? this.#flushes.distribution() : null;
   }
 }
