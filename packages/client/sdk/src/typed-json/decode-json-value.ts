@@ -118,7 +118,7 @@ export function bytesFrom(name: string, content: Json): Buffer {
  * write a space for the T.
  */
 const INSTANT =
-  /^((?:[+-]\d{2})?\d{4})-(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])(?:[T ]\d{2}:\d{2}(?::\d{2}(?:\.\d+)?)?(?:Z|[+-]\d{2}:?\d{2}))?$/;
+  /^(?!-000000)((?:[+-]\d{2})?\d{4})-(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])(?:[T ]\d{2}:\d{2}(?::\d{2}(?:\.\d+)?)?(?:Z|[+-]\d{2}:?\d{2}))?$/;
 
 /** @throws KvorumError invalid_argument — not an ISO 8601 instant, or a nonexistent date */
 export function dateFrom(content: Json): Date {
