@@ -31,7 +31,7 @@ test("textSource: a value nested too deeply is rejected with its line number", a
     `{"key":[${long}],"value":${nested("[", "]")}}`,
     `{"key":[{"type":"string","value":"a"}],"value":${nested('{"type":"Array","value":[', "]}")}}`,
   ]) {
-    await expect(read(line)).rejects.toThrow("line 1: it is nested too deeply");
+    await expect(read(line)).rejects.toThrow("line 1: Value nested too deep (max 1000 levels)");
   }
 });
 

@@ -1,5 +1,6 @@
 // The records of an export's text, checked: header first, end last, and nothing malformed in between.
 import { KvorumError } from "@kvorum/base";
+import { convertNested } from "@kvorum/keyspace";
 import type { SourcedRecord } from "./import-records.ts";
 import { parseRecordsLine, type RecordsLine } from "./record-line.ts";
 import { readRecords, STREAM_BEGINNING, type StreamPosition } from "./record-reader.ts";
@@ -62,11 +63,9 @@ export async function* textSource(
 
 function parseAt(text: string, line: number): RecordsLine {
   try {
-    return parseRecordsLine(text);
+    return convertNested(() => parseRecordsLine(text));
   } catch (cause) {
-    // Every level of a value takes some of the stack.
-    const problem = cause instanceof RangeError ? "it is nested too deeply" : KvorumError.from(cause).message;
-    throw new KvorumError("invalid_argument", `line ${line}: ${problem}`, { cause });
+    throw new KvorumError("invalid_argument", `line ${line}: ${KvorumError.from(cause).message}`, { cause });
   }
 }
 
