@@ -29,7 +29,7 @@ x-build: &build
   context: .
   dockerfile: deploy/docker/Dockerfile
   args:
-    BASE_IMAGE: ${BASE_IMAGE:-node:24-bookworm-slim}
+    BASE_IMAGE: ${BASE_IMAGE:-node:26-bookworm-slim}
 
 # As in the image. Podman 5.8 refuses a health check that has an interval and no command.
 x-healthcheck: &healthcheck
@@ -226,4 +226,4 @@ volumes:
   asia-southeast1-a:
   asia-southeast1-b:
   single:
-# Checksum, by which `kvorum compose up` knows that it may replace this file: a97c6ab3
+# Checksum, by which `kvorum compose up` knows that it may replace this file: 2f77d990

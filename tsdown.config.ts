@@ -10,22 +10,12 @@ const BUILT = join(import.meta.dirname, "packages", "kvorum", "dist");
 
 const NODE_PROGRAM = join(import.meta.dirname, "packages", "node", "bin", "kvorum-node.mjs");
 
-const NODE20 = join(import.meta.dirname, "packages", "server", "runtime", "src", "node20.ts");
+/** Users' bundlers parse the built files, so syntax that no published standard has, such as `using`, is compiled. */
+const TARGET = "es2025";
 
-/** tools/node20 rejects every other API that Node 20 lacks. */
-const NODE20_REPLACEMENTS: Record<string, [string, string]> = {
-  "Promise.withResolvers": [NODE20, "withResolvers"],
-  "Map.groupBy": [NODE20, "groupBy"],
-  "Object.groupBy": [NODE20, "groupByIntoObject"],
-  "Array.fromAsync": [NODE20, "fromAsync"],
-};
-
-const NODE20_TRANSFORM: Rolldown.InputOptions["transform"] = {
-  define: { "globalThis.kvorumNodeMajorMin": "20" },
+const TRANSFORM: Rolldown.InputOptions["transform"] = {
+  define: { "globalThis.kvorumIsBuilt": "true" },
   inject: {
-    DisposableStack: ["@whatwg-node/disposablestack", "DisposableStack"],
-    AsyncDisposableStack: ["@whatwg-node/disposablestack", "AsyncDisposableStack"],
-    ...NODE20_REPLACEMENTS,
     // Jest's jsdom environment hides these globals.
     ReadableStream: ["node:stream/web", "ReadableStream"],
     TextDecoder: ["node:util", "TextDecoder"],
@@ -131,7 +121,7 @@ const structuralClasses: Rolldown.Plugin = {
   },
 };
 
-/** The replacements of NODE20_TRANSFORM are for run time. With the DOM library, Node's ReadableStream is not the type that `Response` takes. */
+/** The replacements of TRANSFORM are for run time. With the DOM library, Node's ReadableStream is not the type that `Response` takes. */
 const globalStreamType: Rolldown.Plugin = {
   name: "global-stream-type",
   renderChunk: {
@@ -176,7 +166,7 @@ const helperProgramText: Rolldown.Plugin = {
       const { output } = await Rolldown.build({
         input: join(dirname(id), "helper-calls.ts"),
         platform: "node",
-        transform: { ...NODE20_TRANSFORM, target: "node20" },
+        transform: { ...TRANSFORM, target: TARGET },
         treeshake: { moduleSideEffects: false },
         external: [/^lmdb$/],
         output: { ...ONE_FILE, format: "cjs", strict: true, minify: true },
@@ -212,11 +202,10 @@ const published = defineConfig({
   },
   outDir: BUILT,
   platform: "node",
-  // The oldest supported Node: `using` is compiled to plain JavaScript, and a library provides its run-time support.
-  target: "node20",
+  target: TARGET,
   inputOptions: (options) => ({
     ...options,
-    transform: { ...options.transform, ...NODE20_TRANSFORM },
+    transform: { ...options.transform, ...TRANSFORM },
     resolve: { ...options.resolve, ...PREFER_ES_MODULES },
     checks: { ...options.checks, bundlerTimings: false },
     // Before tsdown's own resolver of declarations.
@@ -305,8 +294,8 @@ const nodeProcess = defineConfig({
   outDir: BUILT,
   platform: "node",
   format: "cjs",
-  target: "node20",
-  inputOptions: { transform: NODE20_TRANSFORM, checks: { bundlerTimings: false, eval: false } },
+  target: TARGET,
+  inputOptions: { transform: TRANSFORM, checks: { bundlerTimings: false, eval: false } },
   deps: { alwaysBundle: [/^hdr-histogram-js/], onlyBundle: false },
   dts: false,
   outputOptions: { ...ONE_FILE, dynamicImportInCjs: false, strict: true },
@@ -319,7 +308,7 @@ const bundledCommands = defineConfig({
   name: "bundled-commands",
   entry: { "kvorum-commands": "packages/cli/bin/bundle-entry.cjs" },
   inputOptions: {
-    transform: NODE20_TRANSFORM,
+    transform: TRANSFORM,
     resolve: PREFER_ES_MODULES,
     checks: { bundlerTimings: false, eval: false },
   },
@@ -339,7 +328,7 @@ const devPreload = defineConfig({
   outDir: BUILT,
   platform: "node",
   format: "cjs",
-  target: "node22",
+  target: TARGET,
   deps: { alwaysBundle: [/./], onlyBundle: false },
   dts: false,
   outputOptions: ONE_FILE,
@@ -359,8 +348,7 @@ const racesProcess = defineConfig({
   entry: { "races-process": "packages/applications/supervisor/src/races/races-process.ts" },
   outDir: BUILT,
   platform: "node",
-  target: "node20",
-  inputOptions: { transform: { inject: NODE20_REPLACEMENTS } },
+  target: TARGET,
   fixedExtension: true,
   deps: { alwaysBundle: [/./], onlyBundle: false },
   dts: false,

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-const registryBase = "node:24-bookworm-slim";
+const registryBase = "node:26-bookworm-slim";
 const pullTimeoutMs = 120_000;
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {

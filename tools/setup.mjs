@@ -11,7 +11,7 @@ import { fileURLToPath } from "node:url";
 
 const nodeMajorMin = 20;
 // What the sources run on.
-const sourceNodeMajorMin = 24;
+const sourceNodeMajorMin = 26;
 // npm writes its two lock files together; a smaller time difference does not indicate a dependency change.
 const lockFileSlackMs = 5_000;
 // The interval of npm progress messages. On a terminal the line is redrawn.
@@ -20,11 +20,11 @@ const forwardedSignals = ["SIGINT", "SIGTERM", "SIGHUP"];
 // `npm ci` empties node_modules, which running processes may be using, so it is used only for a fresh install.
 const installs = {
   runtime: {
-    things: "the packages that it runs on, Node 24 among them",
+    things: "the packages that it runs on, Node 26 among them",
     attempts: ["ci", "install"],
     flag: "--omit=dev",
   },
-  all: { things: "the packages that it needs, Node 24 among them", attempts: ["ci", "install"], flag: "--include=dev" },
+  all: { things: "the packages that it needs, Node 26 among them", attempts: ["ci", "install"], flag: "--include=dev" },
   tools: { things: "the development tools", attempts: ["install"], flag: "--include=dev" },
   changes: { things: "packages that have changed", attempts: ["install"], flag: "--include=dev" },
 };
@@ -110,7 +110,7 @@ function useSystemNode() {
 
 /**
  * In the clone, `import "kvorum"` resolves to the build, which is skipped here. Until `npm run build` replaces them, these files
- * load the sources. They list the exported names, because `export *` would load the sources before it could check the Node version.
+ * load the sources.
  */
 function provideEntryPoints() {
   const built = join(root, "packages", "kvorum", "dist");
@@ -121,13 +121,8 @@ function provideEntryPoints() {
   const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
   const files = Object.values(exports).filter((file) => file.endsWith(".js"));
   for (const name of files.map((file) => basename(file, ".js"))) {
-    const lists = readFileSync(join(sources, `${name}.ts`), "utf8").matchAll(/^export \{([^}]*)\}/gm);
-    const values = [...lists].flatMap(([, list]) => list.split(",")).filter((item) => /^\s*\w+\s*$/.test(item));
     const text = `// Written by tools/setup.mjs, and replaced by the build.
-if (!process.versions.deno && Number.parseInt(process.versions.node, 10) < ${sourceNodeMajorMin}) {
-  throw new Error(\`on Node \${process.version}, a clone of kvorum must be built before it is imported. Run this once in the clone: npm run build\`);
-}
-export const { ${values.map((item) => item.trim()).join(", ")} } = await import("../src/${name}.ts");
+export * from "../src/${name}.ts";
 `;
     try {
       mkdirSync(built, { recursive: true });

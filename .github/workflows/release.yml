@@ -19,7 +19,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           # A release is built without a cache that other workflows can write.
           package-manager-cache: false
       - name: Check that the tag names the package's version

@@ -6,7 +6,7 @@
 #   docker run --rm kvorum --help
 #
 # Where no registry can be reached: --build-arg BASE_IMAGE="$(deploy/docker/offline-base.sh)".
-ARG BASE_IMAGE=node:24-bookworm-slim
+ARG BASE_IMAGE=node:26-bookworm-slim
 
 # Only the manifests, so that editing a source file keeps the installed dependencies in the build cache. The root
 # manifest also lists test dependencies.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A stand-in for node:24-bookworm-slim where no image registry can be reached: Debian bookworm from its own mirror, Node 24
+# A stand-in for node:26-bookworm-slim where no image registry can be reached: Debian bookworm from its own mirror, Node 26
 # and npm from the npm registry. Prints the tag on stdout and nothing else there, so that this works:
 #
 #   BASE_IMAGE="$(deploy/docker/offline-base.sh)" docker compose up -d --build --wait
@@ -8,9 +8,9 @@
 # CAs that the build machine trusts.
 set -euo pipefail
 
-readonly tag=kvorum-offline-base:24-bookworm
+readonly tag=kvorum-offline-base:26-bookworm
 readonly mirror="${DEBIAN_MIRROR:-http://deb.debian.org/debian}"
-readonly node_version=24
+readonly node_version=26
 readonly certificates=/etc/ssl/certs/ca-certificates.crt
 
 say() { echo "offline-base: $*" >&2; }
@@ -34,7 +34,7 @@ trap 'rm -rf "$work"' EXIT
 readonly work root="$work/root"
 
 say "Debian bookworm from $mirror"
-debootstrap --variant=minbase --include=ca-certificates bookworm "$root" "$mirror" >"$work/debootstrap.log" 2>&1 || {
+debootstrap --variant=minbase --include=ca-certificates,libatomic1 bookworm "$root" "$mirror" >"$work/debootstrap.log" 2>&1 || {
   tail -n 20 "$work/debootstrap.log" >&2
   exit 3
 }

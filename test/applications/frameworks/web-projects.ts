@@ -46,7 +46,7 @@ export const WEB_PROJECTS: readonly WebProject[] = [
       "react@19.3.1",
       "react-dom@19.3.1",
       "typescript@6",
-      "@types/node@24",
+      "@types/node@26",
       "@types/react@19",
     ],
     files: {

@@ -163,7 +163,7 @@ const lockedHandlers: Specimen = {
           .check({ key: ["lock"], versionstamp: null })
           .set(["lock"], true)
           .commit();
-      for (let isDone = false; !isDone; ) {
+      for (let isDone = false; !isDone;) {
         while (!(await lock()).ok) {
           await wait(50);
         }

@@ -1,4 +1,4 @@
-// `npx node test/applications/races/measure.ts [case … | memory]`: the measurements of docs/internals/stress-tests.md, one line per case.
+// `node test/applications/races/measure.ts [case … | memory]`: the measurements of docs/internals/stress-tests.md, one line per case.
 import { execFileSync } from "node:child_process";
 import { mustExist } from "@kvorum/base";
 import { explore, type World } from "@kvorum/races";

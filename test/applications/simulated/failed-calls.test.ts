@@ -87,7 +87,7 @@ test.each<[result: string, specimen: Handler, twin: Handler]>([
   [
     "resend-changes-data",
     async (kv) => {
-      for (let ok = false; !ok; ) {
+      for (let ok = false; !ok;) {
         const log = await kv.get(["log"]);
         ({ ok } = await kv.atomic().check(log).set(log.key, `${log.value} ${Date.now()}`).commit());
       }

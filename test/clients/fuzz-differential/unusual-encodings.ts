@@ -58,7 +58,7 @@ function changed(random: Prng, fields: readonly Field[]): readonly Field[] {
 
 function parse(bytes: Uint8Array, nesting: Nesting): readonly Field[] {
   const fields: Field[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const key = readVarint(bytes, at);
     const number = Number(key.value >> 3n);
     const value = readVarint(bytes, key.end);

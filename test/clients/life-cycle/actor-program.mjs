@@ -124,7 +124,7 @@ const COMMANDS = {
 if (isMainThread) {
   const buffer = Buffer.alloc(1 << 20);
   let text = "";
-  for (let length = 1; length > 0; ) {
+  for (let length = 1; length > 0;) {
     length = (await promisify(read)(0, buffer, 0, buffer.length, null)).bytesRead;
     text += buffer.toString("utf8", 0, length);
     if (text.endsWith("}")) {

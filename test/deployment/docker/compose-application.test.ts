@@ -48,14 +48,14 @@ test("compose: the README's program survives the loss of each container, and the
   timeout: TIMEOUT_MS,
 }, async () => {
   using toolbox = await Toolbox.create();
-  const environment = { ...mustExist(UNLIKE_ENVIRONMENTS[0], "an environment"), node: "24", path: "plain" } as const;
+  const environment = { ...mustExist(UNLIKE_ENVIRONMENTS[0], "an environment"), node: "26", path: "plain" } as const;
   await using project = new UserProject(environment, toolbox, 0);
   await using cleanup = new AsyncDisposableStack();
   await project.install();
   const terminal = await project.open();
   terminal.save(
     "compose.yaml",
-    `services: { app: { image: "\${BASE_IMAGE:-node:24-bookworm-slim}", command: [sleep, infinity] } }`,
+    `services: { app: { image: "\${BASE_IMAGE:-node:26-bookworm-slim}", command: [sleep, infinity] } }`,
   );
   const { start, compose } = composeCommandsOf(project, { way: "no-file", portOffset: PORT_OFFSET });
   cleanup.defer(async () => {

@@ -155,7 +155,7 @@ test("compose: running the guide's application starts the whole cluster", FULL, 
     ...topologyOf({ "us-east-1": ["us-east-1-a", "us-east-1-b"], "ap-south-1": ["ap-south-1-a"] }),
     "compose.yaml": mustMatch(/```yaml\n(include:[^`]*)```/, GUIDE).replaceAll(
       "build: .",
-      `image: "\${BASE_IMAGE:-node:24-bookworm-slim}"`,
+      `image: "\${BASE_IMAGE:-node:26-bookworm-slim}"`,
     ),
   });
   const request = 'fetch("http://ap-south-1-a:8400/readyz").then(({ status }) => console.log("status", status))';

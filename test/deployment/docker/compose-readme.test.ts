@@ -18,13 +18,13 @@ test("compose up: the README's regions serve every use, and their data moves to 
   timeout: TIMEOUT_MS,
 }, async () => {
   using toolbox = await Toolbox.create();
-  const environment = { ...mustExist(UNLIKE_ENVIRONMENTS[0], "an environment"), node: "24", path: "plain" } as const;
+  const environment = { ...mustExist(UNLIKE_ENVIRONMENTS[0], "an environment"), node: "26", path: "plain" } as const;
   await using project = new UserProject(environment, toolbox, 0);
   await using cleanup = new AsyncDisposableStack();
   await project.install();
   (await project.open()).save(
     "compose.yaml",
-    `services: { app: { image: "\${BASE_IMAGE:-node:24-bookworm-slim}", command: [sleep, infinity] } }`,
+    `services: { app: { image: "\${BASE_IMAGE:-node:26-bookworm-slim}", command: [sleep, infinity] } }`,
   );
   cleanup.defer(async () => {
     await project.run(

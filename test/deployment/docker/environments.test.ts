@@ -76,8 +76,8 @@ for (const [index, environment] of drawEnvironments(Number(process.env.PROPERTY_
     // The README has used npx. It would double the time of each command, and hide the exit code after Ctrl-C.
     const textOf = (page: string): string => toolbox.page(page).replaceAll("$ npx ", "$ ");
     await attempt("tutorial", async () => {
-      // It asks for Node 22.18 or newer. The README has used Compose, so its variant without Docker runs.
-      await using terminal = await project.open(environment.node === "20.19" ? { node: "24" } : {});
+      // The README has used Compose, so its variant without Docker runs.
+      await using terminal = await project.open();
       await followPage(TUTORIAL, stepsOf(withoutDocker(textOf(TUTORIAL))), terminal);
     });
     await attempt("application", async () => {
@@ -104,7 +104,7 @@ async function addFilesAndCopy(project: UserProject, portOffset: number): Promis
     terminal.save(name, text);
   }
   const observe = copies === "alone" ? async () => "" : await startCopy(project, portOffset);
-  const application = `services: { app: { image: "\${BASE_IMAGE:-node:24-bookworm-slim}", command: [sleep, infinity] } }\n`;
+  const application = `services: { app: { image: "\${BASE_IMAGE:-node:26-bookworm-slim}", command: [sleep, infinity] } }\n`;
   if (way === "include") {
     terminal.save("compose.yaml", `name: ${project.name}-app\ninclude: [${INCLUDED_FILE}]\n${application}`);
   } else if (way === "project-flag") {

@@ -73,7 +73,7 @@ test.for([5, 10, 20])("laptop: the demo names a drive that takes %i ms per flush
 });
 
 async function installProject(): Promise<UserProject> {
-  const environment = { ...mustExist(UNLIKE_ENVIRONMENTS[0], "an environment"), node: "24", path: "plain" } as const;
+  const environment = { ...mustExist(UNLIKE_ENVIRONMENTS[0], "an environment"), node: "26", path: "plain" } as const;
   const installed = cleanup.use(new UserProject(environment, cleanup.use(await Toolbox.create()), 0));
   cleanup.defer(async () => void (await installed.run(`docker image rm --no-prune kvorum:${installed.name}`)));
   await installed.install();

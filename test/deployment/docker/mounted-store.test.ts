@@ -13,7 +13,7 @@ import { runProcess } from "../../support/run-process.ts";
 import { findMountObstacle } from "../laptop/lockless-mount.ts";
 import { MountedStore, REFUSAL, type Side } from "../laptop/mounted-store.ts";
 
-const IMAGE = process.env.BASE_IMAGE ?? "node:24-bookworm-slim";
+const IMAGE = process.env.BASE_IMAGE ?? "node:26-bookworm-slim";
 const CHECKOUT = fileURLToPath(new URL("../..", BUILT));
 const RECORD = '{"key":["session"],"value":"secret"}';
 

@@ -2,7 +2,7 @@
 import { createPrng } from "@kvorum/base";
 
 const DIMENSIONS = {
-  node: ["20.19", "22.18", "24", "latest"],
+  node: ["26.0", "26"],
   installer: ["npm", "pnpm", "deno"],
   moduleType: ["commonjs", "module"],
   layout: ["standalone", "workspace"],
@@ -22,7 +22,7 @@ const CANDIDATES = 2_000;
 /** They differ in every dimension. */
 export const UNLIKE_ENVIRONMENTS: readonly Environment[] = [
   {
-    node: "20.19",
+    node: "26.0",
     installer: "npm",
     moduleType: "commonjs",
     layout: "standalone",
@@ -32,7 +32,7 @@ export const UNLIKE_ENVIRONMENTS: readonly Environment[] = [
     compose: "include",
   },
   {
-    node: "24",
+    node: "26",
     installer: "pnpm",
     moduleType: "module",
     layout: "workspace",

@@ -86,16 +86,7 @@ export async function measureLag(project: UserProject): Promise<void> {
       command = command.replace(`${from}`, `${to}`);
     }
   }
-  // A Deno project runs its scripts in Deno, whichever Node started the command. A workspace member here has only a package.json.
-  const { node, installer, layout } = project.environment;
-  const isDenoProject = installer === "deno" && layout === "standalone";
-  const needsNewerNode = node === "20.19" && !isDenoProject;
-  expect(created.includes("needs Node 22.18 or newer"), created).toBe(needsNewerNode);
-  let result = await project.run(command);
-  if (needsNewerNode) {
-    expect(result).toEqual({ exitCode: 2, output: expect.stringContaining("needs Node 22.18 or newer") });
-    result = await project.run(command, { node: "24" });
-  }
+  const result = await project.run(command);
   expect(result.exitCode, result.output).toBe(0);
   expectSample(command, sample, result.output);
   expect(await project.run("tsc --noEmit"), `tsc, after: ${created}`).toEqual({ exitCode: 0, output: "" });

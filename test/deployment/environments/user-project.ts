@@ -71,7 +71,7 @@ export class UserProject implements AsyncDisposable {
 
   /** A new terminal of the user. It is closed with the project. */
   async open(place: Place = {}): Promise<Terminal> {
-    const { directory = this.directory, node = this.environment.node, variables, programs = [] } = place;
+    const { directory = this.directory, variables, programs = [] } = place;
     const cache = this.toolbox.cacheOf(this.user);
     const inherited = Object.entries(environmentOfOthers()).filter(
       ([name]) => !/^(?:npm_|XDG_|COMPOSE_|INIT_CWD)/.test(name),
@@ -79,7 +79,9 @@ export class UserProject implements AsyncDisposable {
     const bins = [directory, this.directory, this.checkout].map((path) => join(path, "node_modules", ".bin"));
     const environment = {
       ...Object.fromEntries(inherited),
-      PATH: [...programs, ...(await this.toolbox.pathFor(node)), ...bins, PATH_OF_OTHERS].join(delimiter),
+      PATH: [...programs, ...(await this.toolbox.pathFor(this.environment.node)), ...bins, PATH_OF_OTHERS].join(
+        delimiter,
+      ),
       HOME: join(this.sandbox, "home"),
       TMPDIR: join(this.sandbox, "tmp"),
       XDG_CACHE_HOME: cache,
@@ -118,7 +120,6 @@ export class UserProject implements AsyncDisposable {
 
 export interface Place {
   readonly directory?: string;
-  readonly node?: Environment["node"];
   readonly variables?: NodeJS.ProcessEnv;
   /** Directories that come first on the PATH. */
   readonly programs?: readonly string[];

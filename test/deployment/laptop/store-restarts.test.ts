@@ -134,7 +134,7 @@ class Restarts implements AsyncDisposable {
     const calls = { crash: undefined, "crash during a write": this.#tryWrite, "crash during an open": this.#tryOpen };
     const call = calls[end]?.call(this, holder).catch(() => undefined);
     // It spins, since the drawn moment is shorter than a timer's resolution.
-    for (const endMs = performance.now() + this.#random.integer(0, 300) / 10; performance.now() < endMs; );
+    for (const endMs = performance.now() + this.#random.integer(0, 300) / 10; performance.now() < endMs;);
     await process.crash();
     await call;
   }

@@ -15,16 +15,7 @@ const VITEST = ["node", "node_modules/vitest/vitest.mjs", "run", "--globals", "-
 
 const ROUNDS = Array.from({ length: Number(process.env.KVORUM_RUNNER_ROUNDS ?? 1) }, (_, index) => index + 1);
 const BUN_PACKAGE = `@oven/bun-${process.platform}-${process.arch === "arm64" ? "aarch64" : process.arch}`;
-const NODE_PACKAGE = `node-${process.platform}-${process.arch}`;
-const TOOLS = [
-  "jest@30",
-  "vitest@5",
-  "next@16",
-  "react@19",
-  "react-dom@19",
-  `${BUN_PACKAGE}@1.5`,
-  `node20@npm:${NODE_PACKAGE}@20`,
-];
+const TOOLS = ["jest@30", "vitest@5", "next@16", "react@19", "react-dom@19", `${BUN_PACKAGE}@1.5`];
 const NEXT_WORKERS = 4;
 
 let project: InstalledProject;
@@ -198,7 +189,6 @@ test.for(ROUNDS)("next build, round %i: four workers render pages from one store
 
 const RUNTIMES = {
   Node: ["node"],
-  "Node 20": ["node_modules/node20/bin/node"],
   Deno: [DENO, "run", "-A"],
   Bun: ["env", "DO_NOT_TRACK=1", join("node_modules", BUN_PACKAGE, "bin", "bun"), "--no-install"],
 };
@@ -216,8 +206,7 @@ test.for(Object.entries(RUNTIMES))("a holder in %s serves the other runtimes", a
   await once(holder.stdout, "data");
   let count = 1;
   for (const [name, words] of Object.entries(RUNTIMES)) {
-    const isRefused = process.platform === "linux" && [name, holderName].toSorted().join() === "Bun,Node 20";
     const { output } = await project.run([...words, "count.mjs", `held-by-${holderName}`]);
-    expect(output, name).toContain(isRefused ? "use Node 22 or newer" : `count ${++count}`);
+    expect(output, name).toContain(`count ${++count}`);
   }
 });

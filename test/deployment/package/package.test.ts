@@ -11,7 +11,8 @@ import { tarballOf } from "../../support/pack-kvorum.ts";
 import { writeDocSamples } from "./doc-samples.ts";
 import { INSTALL_TIMEOUT_MS, InstalledProject } from "./installed-project.ts";
 
-const NODES = ["20", "22", "24", "26"] as const;
+/** The oldest that `engines` promises, and the clone's own. */
+const NODES = ["26.0.0", process.versions.node] as const;
 
 const { devDependencies } = JSON.parse(readFileSync(join(REPOSITORY_DIRECTORY, "package.json"), "utf8"));
 
@@ -22,26 +23,21 @@ const packed = tarballOf("kvorum");
 const nodes = new Map<string, Promise<string>>();
 
 /** The program file of a Node: the clone's own, or one that its first use installs from the npm registry. */
-function nodeOf(major: string): Promise<string> {
+function nodeOf(version: string): Promise<string> {
   const install = async (): Promise<string> => {
-    await tools.install(`node${major}@npm:node-${process.platform}-${process.arch}@${major}`);
-    return join(tools.directory, "node_modules", `node${major}`, "bin", "node");
+    await tools.install(`node${version}@npm:node-${process.platform}-${process.arch}@${version}`);
+    return join(tools.directory, "node_modules", `node${version}`, "bin", "node");
   };
-  const isOwn = process.version.startsWith(`v${major}.`);
-  const node = nodes.get(major) ?? (isOwn ? Promise.resolve(process.execPath) : install());
-  nodes.set(major, node);
+  const isOwn = process.versions.node === version;
+  const node = nodes.get(version) ?? (isOwn ? Promise.resolve(process.execPath) : install());
+  nodes.set(version, node);
   return node;
 }
 
-/** Each further Node takes long to install, so the newest is left to the full run. */
-function testOnNodes(
-  majors: readonly string[],
-  name: string,
-  run: (node: string, major: string) => Promise<void>,
-): void {
-  for (const major of majors) {
-    const options = { tags: major === NODES.at(-1) ? ["full"] : [], timeout: INSTALL_TIMEOUT_MS };
-    test(`package: on Node ${major} ${name}`, options, async () => await run(await nodeOf(major), major));
+function testOnNodes(name: string, run: (node: string, version: string) => Promise<void>): void {
+  for (const version of NODES) {
+    const options = { timeout: INSTALL_TIMEOUT_MS };
+    test(`package: on Node ${version} ${name}`, options, async () => await run(await nodeOf(version), version));
   }
 }
 
@@ -58,9 +54,9 @@ afterAll(() => {
   tools[Symbol.dispose]();
 }, INSTALL_TIMEOUT_MS);
 
-testOnNodes(NODES, "plain JavaScript has a store and a cluster", async (node, major) => {
-  const version = await project.run(["node", "--version"], node);
-  expect(version.output).toMatch(`v${major}.`);
+testOnNodes("plain JavaScript has a store and a cluster", async (node, version) => {
+  const printed = await project.run(["node", "--version"], node);
+  expect(printed.output).toMatch(`v${version}`);
   expect(await project.run(["node", "embedded.mjs"], node)).toEqual({
     exitCode: 0,
     output: "Ada true data_mismatch\n",
@@ -68,24 +64,20 @@ testOnNodes(NODES, "plain JavaScript has a store and a cluster", async (node, ma
   expect(await project.run(["node", "emulated.mjs"], node)).toEqual({ exitCode: 0, output: "null 12\n" });
 });
 
-test("package: on Node 20 a scenario that is a program is refused, with the reason", async () => {
-  const { exitCode, output } = await project.run(["npx", "kvorum", "scenario", "check", "play.ts"], await nodeOf("20"));
-  expect({ exitCode, output }).toEqual({ exitCode: 2, output: expect.stringContaining("needs Node 22.18 or newer") });
+test("package: on an older Node the command says which one it needs", { timeout: INSTALL_TIMEOUT_MS }, async () => {
+  const { exitCode, output } = await project.run(["npx", "kvorum", "--version"], await nodeOf("24.18.1"));
+  expect({ exitCode, output }).toEqual({ exitCode: 3, output: expect.stringContaining("needs Node 26 or newer") });
 });
 
-testOnNodes(
-  NODES.slice(1),
-  "the command loads scenarios that are programs, its own and the project's",
-  async (node) => {
-    const words = ["npx", "kvorum", "scenario", "check", "cart-merge", "play.ts"];
-    expect(await project.run(words, node)).toEqual({
-      exitCode: 0,
-      output: "node_modules/kvorum/scenarios/cart-merge.ts: ok\nplay.ts: ok\n",
-    });
-  },
-);
+testOnNodes("the command loads scenarios that are programs, its own and the project's", async (node) => {
+  const words = ["npx", "kvorum", "scenario", "check", "cart-merge", "play.ts"];
+  expect(await project.run(words, node)).toEqual({
+    exitCode: 0,
+    output: "node_modules/kvorum/scenarios/cart-merge.ts: ok\nplay.ts: ok\n",
+  });
+});
 
-testOnNodes(NODES, "doctor names a host whose port hangs up", async (node) => {
+testOnNodes("doctor names a host whose port hangs up", async (node) => {
   await using server = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;
@@ -103,7 +95,7 @@ testOnNodes(NODES, "doctor names a host whose port hangs up", async (node) => {
   });
 });
 
-testOnNodes(NODES, "values and errors pass between kvorum and @kvorum/sdk", async (node) => {
+testOnNodes("values and errors pass between kvorum and @kvorum/sdk", async (node) => {
   await using server = await NodeProcess.create();
   server.start();
   await server.untilServing();
@@ -158,11 +150,11 @@ test("package: publint and are-the-types-wrong find nothing", async () => {
   });
 });
 
-test.for(["20", "26"])(
+test.for(NODES)(
   "package: on Node %s npx kvorum demo passes",
   { tags: ["full"], timeout: INSTALL_TIMEOUT_MS },
-  async (major) => {
-    const { exitCode, output } = await project.run(["npx", "kvorum", "demo"], await nodeOf(major));
+  async (version) => {
+    const { exitCode, output } = await project.run(["npx", "kvorum", "demo"], await nodeOf(version));
     expect(output).toContain("asia-southeast1");
     expect(exitCode, output).toBe(0);
   },
@@ -180,13 +172,13 @@ test("package: a git URL gives the same files as the tarball", {
   expect(sorted(await files(cloned.directory))).toEqual(sorted(await files(project.directory)));
 });
 
-test("package: on Node 22 kvorum dev serves the notes example in three regions and names the slow line", async () => {
+test("package: kvorum dev serves the notes example in three regions and names the slow line", async () => {
   for (const file of ["main.ts", "routes.ts", "db.ts"]) {
     cpSync(join(REPOSITORY_DIRECTORY, "examples", "notes", file), join(project.directory, "notes", file));
   }
   const deno = join(REPOSITORY_DIRECTORY, "node_modules", ".bin", "deno");
   const words = ["node_modules/.bin/kvorum", "dev", "--json", "--", deno, "run", "-A", "notes/main.ts"];
-  const dev = new DevSession(project.start(words, await nodeOf("22")));
+  const dev = new DevSession(project.start(words));
   onTestFinished(async () => void (await dev.stop()));
   const { regions, console: consoleUrl } = await dev.ready();
   expect(regions).toHaveLength(3);

@@ -146,7 +146,7 @@ export class ArchiveWorld {
       location: "memory",
       destination: "memory",
       async *list() {
-        for (let after: string | undefined = ""; after !== undefined; ) {
+        for (let after: string | undefined = ""; after !== undefined;) {
           const start: string = after;
           await intercept("list", start);
           const page = [...objects.keys()]

@@ -71,7 +71,7 @@ function drawKey() {
 
 async function write(records) {
   using kv = await Deno.openKv(file);
-  for (let left = records; left > 0; ) {
+  for (let left = records; left > 0;) {
     const atomic = kv.atomic();
     for (let i = 0; i < 10 && left > 0; i++, left--) {
       const key = float() < 0.05 ? ["log", kv.commitVersionstamp()] : drawKey();

@@ -37,7 +37,7 @@ test.each([
   void interrupt(log);
   await cluster.clock.advance(100);
   // Writes use the ballast until one has to wait.
-  for (let isWritten = true; isWritten; ) {
+  for (let isWritten = true; isWritten;) {
     datacenter.setFreeBytes(0);
     isWritten = false;
     void log.append({ hardState: log.hardState, entries: [] }).then(

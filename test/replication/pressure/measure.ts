@@ -1,4 +1,4 @@
-// `npx node test/replication/pressure/measure.ts [flood …]`: the measurements of docs/internals/stress-tests.md, one line per flood.
+// `node test/replication/pressure/measure.ts [flood …]`: the measurements of docs/internals/stress-tests.md, one line per flood.
 import { FLOODS } from "./floods.ts";
 import { runFlood } from "./run-flood.ts";
 

@@ -193,7 +193,7 @@ test("delay: a watch in another region does not let it pass", async () => {
   const startMs = cluster.nowMs;
   void watch.read().catch(() => undefined);
   // The clock has stopped once it stays the same for several loop iterations.
-  for (let still = 0; still < 10; ) {
+  for (let still = 0; still < 10;) {
     const beforeMs = cluster.nowMs;
     await setImmediate();
     still = cluster.nowMs === beforeMs ? still + 1 : 0;

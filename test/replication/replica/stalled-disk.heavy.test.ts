@@ -14,7 +14,7 @@ async function started(topology = "local", seed = 1) {
   /** Starts a write at the first leader every 130 ms, so that the voters' flushes overlap. Returns the kinds of the outcomes. */
   const writeFor = async (durationMs: number): Promise<ReadonlySet<string | undefined>> => {
     const writes = [];
-    for (const endMs = cluster.clock.now() + durationMs; cluster.clock.now() < endMs; ) {
+    for (const endMs = cluster.clock.now() + durationMs; cluster.clock.now() < endMs;) {
       writes.push(cluster.submit(leader.id, setOperation("k", "v", { timeoutMs: 60_000 })));
       await cluster.clock.advance(130);
     }

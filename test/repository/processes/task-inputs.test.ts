@@ -8,7 +8,6 @@ import { REPOSITORY_DIRECTORY } from "../tidy/source-files.ts";
 
 const TYPE_CHECKS = {
   "check:types": ".",
-  "check:types:node20": "tools/node20",
   "check:types:console": "packages/tools/console",
 };
 const TASKS = ["check:lint", ...Object.keys(TYPE_CHECKS)];

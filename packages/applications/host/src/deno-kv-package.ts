@@ -1,7 +1,6 @@
 // Puts the npm package @deno/kv on the current host of stores, in Node. In Deno the package calls Deno.openKv.
 import module from "node:module";
 import { resolve } from "node:path";
-import { mustExist } from "@kvorum/base";
 import { KvU64 } from "@kvorum/sdk";
 import { createDenoKv } from "./deno-kv/kv.ts";
 import { findHost, storeOfPath } from "./stores.ts";
@@ -28,10 +27,7 @@ export function hostDenoKvPackage(mainFile: string): void {
       return host ? createDenoKv(await host.openHandle(storeOfPath(path || undefined))) : await own(path, options);
     };
   Reflect.set(globalThis, Symbol.for(REPLACEMENTS), { openKv, _KvU64: () => KvU64 });
-  mustExist(
-    module.registerHooks,
-    "module.registerHooks of Node 22.15",
-  )({
+  module.registerHooks({
     load(url, context, nextLoad) {
       const loaded = nextLoad(url, context);
       const { build, file } = PATCHED_FILE.exec(url)?.groups ?? {};

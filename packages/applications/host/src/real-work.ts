@@ -172,7 +172,7 @@ function interceptFileStreams(
     writable: (file: DenoFile) =>
       new WritableStream<Uint8Array>({
         async write(chunk) {
-          for (let written = 0; written < chunk.length; ) {
+          for (let written = 0; written < chunk.length;) {
             written += await file.write(chunk.subarray(written));
           }
         },

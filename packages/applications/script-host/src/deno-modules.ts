@@ -52,7 +52,7 @@ export function registerDenoHooks(): void {
     return;
   }
   isRegistered = true;
-  module.registerHooks?.({
+  module.registerHooks({
     resolve(specifier, context, next) {
       const { parentURL = "", conditions } = context;
       const isOwn = parentURL.startsWith(KVORUM_SOURCES) || parentURL.startsWith(CLONE_LIBRARIES);
@@ -66,7 +66,7 @@ export function registerDenoHooks(): void {
       return { url: url.startsWith("file:") && !isEsModule(url) ? requiredUrl(id) : url, shortCircuit: true };
     },
   });
-  let loadHook: ModuleHooks | undefined = module.registerHooks?.({ load });
+  let loadHook: ModuleHooks | undefined = module.registerHooks({ load });
   // Under a load hook, Deno's require() compiles JSON and addons as JavaScript, and fails on the imports of an ES module.
   const apply = (loadRequired: () => void, self: unknown, values: []): void => {
     const suspended = loadHook;
@@ -75,7 +75,7 @@ export function registerDenoHooks(): void {
     try {
       loadRequired.apply(self, values);
     } finally {
-      loadHook = suspended && module.registerHooks?.({ load });
+      loadHook = suspended && module.registerHooks({ load });
     }
   };
   Reflect.set(module.prototype, "load", new Proxy(Reflect.get(module.prototype, "load"), { apply }));

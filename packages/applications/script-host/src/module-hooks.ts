@@ -3,7 +3,6 @@ import { readFileSync } from "node:fs";
 import module, { type LoadHookSync, type ModuleHooks, type ResolveHookSync } from "node:module";
 import { outsideScript } from "./context.ts";
 import { KVORUM_SOURCES, registerDenoHooks, setRewriter } from "./deno-modules.ts";
-import { canAddLoadHook } from "./load-hooks.ts";
 
 export interface HookedLoader {
   readonly resolve: ResolveHookSync;
@@ -33,13 +32,7 @@ export function setLoader(next: HookedLoader): void {
   loader = next;
 }
 
-/** @throws Error — the runtime is too old */
 export function registerModuleHooks(): void {
-  if (module.registerHooks === undefined) {
-    throw new Error(
-      `a TypeScript scenario needs Node 22.18 or newer, found ${process.version}; YAML scenarios work with this version`,
-    );
-  }
   if (hooks === undefined) {
     if (IS_DENO) {
       registerDenoHooks();
@@ -61,7 +54,7 @@ export async function chooseCompiler(script: string): Promise<void> {
   hooks?.deregister();
   process.setSourceMapsEnabled(true);
   (await importModule<typeof import("tsx/esm/api")>("tsx/esm/api")).register();
-  hooks = module.registerHooks?.({ resolve, ...(canAddLoadHook() && { load: loadCompiled }) });
+  hooks = module.registerHooks({ resolve, load: loadCompiled });
 }
 
 /** A bundle with a code cache has no loader for import(), so its launcher provides one. */

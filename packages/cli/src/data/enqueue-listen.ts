@@ -104,7 +104,7 @@ async function listen(
   const interrupted = new Promise<null>((resolve) => {
     options.signal.addEventListener("abort", () => resolve(null), { once: true });
   });
-  for (let heard = 0; heard < (options.count ?? Number.POSITIVE_INFINITY) && !options.signal.aborted; ) {
+  for (let heard = 0; heard < (options.count ?? Number.POSITIVE_INFINITY) && !options.signal.aborted;) {
     const take = step(options, { kind: "take", messagesMax: 1 }, LISTEN_POLL_MS);
     const outcome = await Promise.race([submitter.submit(take), interrupted]);
     if (outcome?.kind === "failed" && isTransient(outcome.code)) {

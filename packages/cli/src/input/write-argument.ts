@@ -52,7 +52,7 @@ export const STEPS_TEXT = Object.entries(STEP_ARGUMENTS)
  * @throws KvorumError invalid_argument — an unknown step, or a missing argument
  */
 export function gatherSteps(atomic: AtomicOperation, words: readonly string[], expireIn?: number): AtomicOperation {
-  for (let at = 0; at < words.length; ) {
+  for (let at = 0; at < words.length;) {
     const name = mustBeStep(words[at] ?? "");
     const count = STEP_ARGUMENTS[name].split(" ").length;
     const given = words.slice(at + 1, at + 1 + count);

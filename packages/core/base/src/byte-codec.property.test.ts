@@ -1,5 +1,5 @@
 // Round-trip tests of ByteWriter and ByteReader, and rejection of malformed input.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ByteReader } from "./byte-reader.ts";
 import { ByteWriter } from "./byte-writer.ts";
@@ -32,8 +32,8 @@ function write(writer: ByteWriter, item: Field): void {
   }
 }
 
-test("byte codec: fields are read back as they were written", () => {
-  fc.assert(
+test("byte codec: fields are read back as they were written", async () => {
+  await fc.assert(
     fc.property(fc.array(field, { maxLength: 30 }), (fields) => {
       const writer = new ByteWriter(1);
       for (const item of fields) {
@@ -49,8 +49,8 @@ test("byte codec: fields are read back as they were written", () => {
   );
 });
 
-test("byte codec: input truncated at any offset is rejected", () => {
-  fc.assert(
+test("byte codec: input truncated at any offset is rejected", async () => {
+  await fc.assert(
     fc.property(fc.array(field, { minLength: 1, maxLength: 10 }), fc.nat(), (fields, cut) => {
       const writer = new ByteWriter();
       for (const item of fields) {

@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { bytesToHex, compareBytes } from "@kvorum/base";
 import { unicodeStrings } from "@kvorum/base/testing";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { pack, type TupleItem } from "fdb-tuple";
 import { expect, test } from "vitest";
 import { decodeKey } from "./decode-key.ts";
@@ -38,8 +38,8 @@ const bigint = fc.oneof(cornerBigints, fc.bigInt({ min: -(2n ** 80n), max: 2n **
 const keyPart: fc.Arbitrary<KeyPart> = fc.oneof(bytes, text, number, bigint, fc.boolean());
 const key: fc.Arbitrary<Key> = fc.array(keyPart, { maxLength: 4 });
 
-test("decodeKey: round-trips every encoded key", () => {
-  fc.assert(
+test("decodeKey: round-trips every encoded key", async () => {
+  await fc.assert(
     fc.property(key, (parts) => {
       expect(decodeKey(encodeKey(parts))).toStrictEqual(parts);
     }),
@@ -47,8 +47,8 @@ test("decodeKey: round-trips every encoded key", () => {
   );
 });
 
-test("encodeKey: preserves key order", () => {
-  fc.assert(
+test("encodeKey: preserves key order", async () => {
+  await fc.assert(
     fc.property(key, key, (a, b) => {
       const expected = orderOfKeys(a, b);
       expect(Math.sign(compareBytes(encodeKey(a), encodeKey(b)))).toBe(expected);
@@ -58,8 +58,8 @@ test("encodeKey: preserves key order", () => {
   );
 });
 
-test("encodeKey: two keys that differ in one part sort by that part", () => {
-  fc.assert(
+test("encodeKey: two keys that differ in one part sort by that part", async () => {
+  await fc.assert(
     fc.property(key, keyPart, keyPart, key, (head, a, b, tail) => {
       const expected = orderOfParts(a, b);
       fc.pre(expected !== 0);
@@ -70,8 +70,8 @@ test("encodeKey: two keys that differ in one part sort by that part", () => {
   );
 });
 
-test("encodeKey: matches fdb-tuple, with numbers encoded as doubles", () => {
-  fc.assert(
+test("encodeKey: matches fdb-tuple, with numbers encoded as doubles", async () => {
+  await fc.assert(
     fc.property(key, (parts) => {
       expect(bytesToHex(encodeKey(parts))).toBe(bytesToHex(pack(parts.map(partOfFdbTuple))));
     }),
@@ -79,8 +79,8 @@ test("encodeKey: matches fdb-tuple, with numbers encoded as doubles", () => {
   );
 });
 
-test("encodeKey: matches packKey of @deno/kv, except for -0 and NaN", () => {
-  fc.assert(
+test("encodeKey: matches packKey of @deno/kv, except for -0 and NaN", async () => {
+  await fc.assert(
     fc.property(
       key.filter((parts) => !parts.some((part) => Object.is(part, -0) || Number.isNaN(part))),
       (parts) => {
@@ -91,8 +91,8 @@ test("encodeKey: matches packKey of @deno/kv, except for -0 and NaN", () => {
   );
 });
 
-test("prefixRange: contains a key if and only if the key extends the prefix", () => {
-  fc.assert(
+test("prefixRange: contains a key if and only if the key extends the prefix", async () => {
+  await fc.assert(
     fc.property(key, key, fc.boolean(), (prefix, other, extend) => {
       const candidate = extend ? [...prefix, ...other] : other;
       const { start, end } = prefixRange(encodeKey(prefix));

@@ -1,7 +1,7 @@
 // Tests encoding and decoding against V8 itself.
 import { deserialize, serialize } from "node:v8";
 import { bytesToHex } from "@kvorum/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { encodeV8Number, findV8Number } from "./v8-number.ts";
 
@@ -20,8 +20,8 @@ function plain(value: unknown): Uint8Array {
   return new Uint8Array(serialize(value));
 }
 
-test("findV8Number: reads every number and bigint that V8 wrote, in either format", () => {
-  fc.assert(
+test("findV8Number: reads every number and bigint that V8 wrote, in either format", async () => {
+  await fc.assert(
     fc.property(fc.oneof(number, bigint), fc.boolean(), (value, asDeno) => {
       const data = plain(value);
       data[1] = asDeno ? 16 : 15;
@@ -47,8 +47,8 @@ test("findV8Number: does not modify a Buffer, whose slices share its memory", ()
   expect(bytesToHex(data)).toBe(before);
 });
 
-test("encodeV8Number: V8 decodes the result, and a bigint matches V8's bytes exactly", () => {
-  fc.assert(
+test("encodeV8Number: V8 decodes the result, and a bigint matches V8's bytes exactly", async () => {
+  await fc.assert(
     fc.property(fc.oneof(number, bigint), (value) => {
       const data = encodeV8Number(value);
       expect(deserialize(data)).toBe(value);

@@ -27,7 +27,7 @@ const V8_HEADER_TAG = 0xff;
  * V8 14.9 (Deno 2.8 and later) writes format 16, which is otherwise identical to 15 below 4 GB (denoland/deno#35118).
  */
 const V8_FORMAT_NEWEST = 16;
-/** The newest format that Node 24's V8 reads. */
+/** The newest format that Node 26's V8 reads. */
 const V8_FORMAT_READABLE = 15;
 
 /**

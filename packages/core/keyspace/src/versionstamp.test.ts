@@ -1,5 +1,5 @@
 import { createEpoch, createLogIndex, EPOCH_MAX, KvorumError, LOG_INDEX_MAX } from "@kvorum/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { POSITION_MAX } from "./limits.ts";
 import {
@@ -29,8 +29,8 @@ test("createVersionstamp: two bytes of epoch, six of index, two of position", ()
   expect(versionstampToHex(versionstamp)).toBe("0102030405060708090a");
 });
 
-test("versionstamp: parts, bytes and hex round-trip", () => {
-  fc.assert(
+test("versionstamp: parts, bytes and hex round-trip", async () => {
+  await fc.assert(
     fc.property(parts, (original) => {
       const versionstamp = createVersionstamp(original);
       expect(partsOfVersionstamp(versionstamp)).toEqual(original);
@@ -40,8 +40,8 @@ test("versionstamp: parts, bytes and hex round-trip", () => {
   );
 });
 
-test("compareVersionstamps: epoch first, then index, then position; hex sorts the same", () => {
-  fc.assert(
+test("compareVersionstamps: epoch first, then index, then position; hex sorts the same", async () => {
+  await fc.assert(
     fc.property(parts, parts, (a, b) => {
       const expected = Math.sign(a.epoch - b.epoch || a.index - b.index || a.position - b.position);
       const [first, second] = [createVersionstamp(a), createVersionstamp(b)];

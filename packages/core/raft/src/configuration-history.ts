@@ -63,7 +63,7 @@ export class ConfigurationHistory {
 /** Loads the configurations that follow `first` in the log. */
 export function loadConfigurations(log: RaftLog, first: ConfigurationAt): ConfigurationHistory {
   const history = new ConfigurationHistory(first);
-  for (let index = createLogIndex(first.index + 1); index <= log.lastIndex; ) {
+  for (let index = createLogIndex(first.index + 1); index <= log.lastIndex;) {
     const entries = log.entries(index, log.lastIndex, APPEND_BYTES_MAX);
     assert(entries.length > 0, `entry ${index} is present in a log that ends at ${log.lastIndex}`);
     history.append(entries, log.commitIndex);

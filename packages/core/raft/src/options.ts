@@ -25,8 +25,7 @@ export interface RaftTiming {
  * breaks this assumption, so the lease is void for the rest of a term in which timeout_now was sent.
  */
 export type ReadConfirmation =
-  | { readonly kind: "read_index" }
-  | { readonly kind: "lease"; readonly clockDriftShareMax: number };
+  { readonly kind: "read_index" } | { readonly kind: "lease"; readonly clockDriftShareMax: number };
 
 export interface RaftOptions {
   /**

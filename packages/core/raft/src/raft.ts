@@ -31,8 +31,7 @@ export type ReadTicket =
 
 /** `change_in_flight`: a membership change or another transfer is in flight. */
 export type Transfer =
-  | { readonly ok: true }
-  | { readonly ok: false; readonly reason: "not_leader" | "not_voter" | "change_in_flight" };
+  { readonly ok: true } | { readonly ok: false; readonly reason: "not_leader" | "not_voter" | "change_in_flight" };
 
 /** One voter. Synchronous: every call returns immediately, and its effects are queued for the next Ready. */
 export interface Raft {

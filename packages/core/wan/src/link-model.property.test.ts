@@ -1,6 +1,6 @@
 // Properties of a directed link, for any conditions and traffic. A failure prints fast-check's seed and path.
 import { createPrng } from "@kvorum/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { createLinkFlow, type LinkConditions, LinkModel, type Transmission } from "./link-model.ts";
 
@@ -60,8 +60,8 @@ function arrivals(sent: readonly Sent[]): readonly number[] {
   return sent.flatMap(({ transmission }) => (transmission.kind === "arrives" ? [transmission.deliverAtMs] : []));
 }
 
-test("transmit: messages of a flow stay in order under any changes", () => {
-  fc.assert(
+test("transmit: messages of a flow stay in order under any changes", async () => {
+  await fc.assert(
     fc.property(runArbitrary, (run) => {
       const instants = arrivals(drive(run));
       for (const [i, instant] of instants.entries()) {
@@ -71,16 +71,16 @@ test("transmit: messages of a flow stay in order under any changes", () => {
   );
 });
 
-test("transmit: results depend only on the seed and the calls", () => {
-  fc.assert(
+test("transmit: results depend only on the seed and the calls", async () => {
+  await fc.assert(
     fc.property(runArbitrary, (run) => {
       expect(drive(run)).toEqual(drive(run));
     }),
   );
 });
 
-test("transmit: no message takes less than 90 % of the one-way delay", () => {
-  fc.assert(
+test("transmit: no message takes less than 90 % of the one-way delay", async () => {
+  await fc.assert(
     fc.property(runArbitrary, (run) => {
       for (const { sentAtMs, oneWayMs, transmission } of drive(run)) {
         const instant = transmission.kind === "arrives" ? transmission.deliverAtMs : Number.POSITIVE_INFINITY;
@@ -90,8 +90,8 @@ test("transmit: no message takes less than 90 % of the one-way delay", () => {
   );
 });
 
-test("transmit: the median round trip stays within max(1 ms, 2 %) of the configured one, at any rate", () => {
-  fc.assert(
+test("transmit: the median round trip stays within max(1 ms, 2 %) of the configured one, at any rate", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 0 }),
       fc.double({ min: 0.2, max: 400, noNaN: true }),

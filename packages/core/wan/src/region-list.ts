@@ -91,7 +91,7 @@ function splitAtSpaces(text: string, known: readonly string[]): readonly string[
   const words = text.split(/\s+/);
   const names: string[] = [];
   let unknown: string[] = [];
-  for (let at = 0; at < words.length; ) {
+  for (let at = 0; at < words.length;) {
     const next = words.slice(at, at + NAME_WORDS_MAX);
     const length = next.findLastIndex((_, last) => isName(next.slice(0, last + 1).join(" "))) + 1;
     if (length === 0) {

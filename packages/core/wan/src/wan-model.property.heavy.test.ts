@@ -1,5 +1,5 @@
 // Properties of WAN changes. A failure prints fast-check's seed and path.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { LinkChange } from "./link-change.ts";
 import { linksOf } from "./link-effect.ts";
@@ -51,8 +51,8 @@ function conditionsOf(wan: WanModel): readonly LinkConditions[] {
   return LINKS.map((link) => wan.link(link).conditions);
 }
 
-test("active: replaying the changes at another node produces the same links, enabled or not", () => {
-  fc.assert(
+test("active: replaying the changes at another node produces the same links, enabled or not", async () => {
+  await fc.assert(
     fc.property(changesArbitrary, fc.boolean(), (changes, enabled) => {
       const wan = wanAfter(changes, enabled);
       const restarted = new WanModel({ topology, seed: 1, enabled });
@@ -63,8 +63,8 @@ test("active: replaying the changes at another node produces the same links, ena
   );
 });
 
-test("healAll: restores the topology's settings", () => {
-  fc.assert(
+test("healAll: restores the topology's settings", async () => {
+  await fc.assert(
     fc.property(changesArbitrary, (changes) => {
       const wan = wanAfter(changes);
       wan.configure({ healAll: true });
@@ -74,8 +74,8 @@ test("healAll: restores the topology's settings", () => {
   );
 });
 
-test("heal: undoes all changes on its links, and affects no others", () => {
-  fc.assert(
+test("heal: undoes all changes on its links, and affects no others", async () => {
+  await fc.assert(
     fc.property(changesArbitrary, place, (changes, name) => {
       const before = conditionsOf(wanAfter(changes));
       const after = conditionsOf(wanAfter([...changes, { from: name, to: null, bothWays: true, heal: true }]));
@@ -91,8 +91,8 @@ test("heal: undoes all changes on its links, and affects no others", () => {
   );
 });
 
-test("partition: a one-way partition cuts exactly the links in that direction", () => {
-  fc.assert(
+test("partition: a one-way partition cuts exactly the links in that direction", async () => {
+  await fc.assert(
     fc.property(place, place, (from, to) => {
       fc.pre(from !== to);
       const wan = wanAfter([{ from, to, bothWays: false, partitioned: true }]);

@@ -1,15 +1,7 @@
 // The trace of one write or stale read across all participants: a column per place, time downwards.
 
 export type SpaceTimeWhat =
-  | "sent"
-  | "appended"
-  | "flushed"
-  | "committed"
-  | "received"
-  | "applied"
-  | "acknowledged"
-  | "read"
-  | "answered";
+  "sent" | "appended" | "flushed" | "committed" | "received" | "applied" | "acknowledged" | "read" | "answered";
 
 export interface SpaceTimeStep {
   /** A client's name, or a datacenter. */

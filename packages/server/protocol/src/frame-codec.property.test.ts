@@ -2,7 +2,7 @@
 import { deepStrictEqual } from "node:assert";
 import { fileURLToPath } from "node:url";
 import { loadSync, type MessageTypeDefinition } from "@grpc/proto-loader";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { peerFrameCodec, sessionFrameCodec } from "./frame-codec.ts";
 
@@ -24,8 +24,8 @@ const packed = fc.oneof(
 const peerFrame = fc.record({ packed, sentAtMs: fc.double(), unfinished: fc.boolean() });
 
 // The next two tests use deepStrictEqual, because Vitest compares bytes one property at a time.
-test("frame codec: session frames match proto-loader's byte for byte, and round-trip", () => {
-  fc.assert(
+test("frame codec: session frames match proto-loader's byte for byte, and round-trip", async () => {
+  await fc.assert(
     fc.property(packed, (bytes) => {
       const frame = sessionFrameCodec.encode({ packed: bytes });
       expect(frame.equals(reference.session.serialize({ packed: bytes }))).toBe(true);
@@ -35,9 +35,9 @@ test("frame codec: session frames match proto-loader's byte for byte, and round-
   );
 });
 
-test("frame codec: so do the fields of a receipt", () => {
+test("frame codec: so do the fields of a receipt", async () => {
   const fields = { wantsReceipts: fc.boolean(), receipt: fc.nat(2 ** 32 - 1), withdrawn: fc.boolean() };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.record(fields, { requiredKeys: [], noNullPrototype: true }), (drawn) => {
       const message = { packed: Buffer.alloc(0), ...drawn };
       const frame = sessionFrameCodec.encode(message);
@@ -47,8 +47,8 @@ test("frame codec: so do the fields of a receipt", () => {
   );
 });
 
-test("frame codec: peer frames match proto-loader's byte for byte, and round-trip", () => {
-  fc.assert(
+test("frame codec: peer frames match proto-loader's byte for byte, and round-trip", async () => {
+  await fc.assert(
     fc.property(peerFrame, (message) => {
       const frame = peerFrameCodec.encode(message);
       expect(frame.equals(reference.peer.serialize(message))).toBe(true);
@@ -58,7 +58,7 @@ test("frame codec: peer frames match proto-loader's byte for byte, and round-tri
   );
 });
 
-test("frame codec: reordered, absent and unknown fields are decoded as protobuf specifies", () => {
+test("frame codec: reordered, absent and unknown fields are decoded as protobuf specifies", async () => {
   const newer = [
     [0x41, 1, 2, 3, 4, 5, 6, 7, 8], // field 8, 64 bits
     [0x38, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01], // field 7, a varint of ten bytes
@@ -74,7 +74,7 @@ test("frame codec: reordered, absent and unknown fields are decoded as protobuf 
     [0x18, 0],
     [0x22, 2, 7, 7],
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.shuffledSubarray([...newer, ...known]), (fields) => {
       const bytes = Buffer.from(fields.flat());
       expect(peerFrameCodec.decode(bytes)).toEqual(reference.peer.deserialize(bytes));

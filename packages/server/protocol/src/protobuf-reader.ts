@@ -13,7 +13,7 @@ export class MessageFields {
 
   /** @throws KvorumError invalid_argument — malformed */
   constructor(bytes: Buffer) {
-    for (const cursor = { bytes, at: 0 }; cursor.at < bytes.length; ) {
+    for (const cursor = { bytes, at: 0 }; cursor.at < bytes.length;) {
       const tag = readVarint(cursor);
       if (tag % 8 === WIRE_VARINT) {
         this.#varints.set(tag >>> 3, readVarint(cursor));

@@ -26,7 +26,7 @@ import {
   type QueueStep,
   STALENESS_MS_MAX,
 } from "@kvorum/kv";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeOperations, encodeOperations, type OperationItem, packOperations } from "./operation-codec.ts";
 import { decodeOutcomes, encodeOutcomes, type OutcomeItem, packOutcomes } from "./outcome-codec.ts";
@@ -186,25 +186,25 @@ function received(frame: Uint8Array): Buffer {
   return Buffer.concat([Buffer.from([7]), frame, Buffer.from([7])]).subarray(1, -1);
 }
 
-test("session codec: operations round-trip", () => {
-  fc.assert(
+test("session codec: operations round-trip", async () => {
+  await fc.assert(
     fc.property(operations, (items: readonly OperationItem[]) => {
       expect(decodeOperations(received(encodeOperations(items)))).toEqual(items.map(withCommand));
     }),
   );
 });
 
-test("session codec: outcomes round-trip", () => {
-  fc.assert(
+test("session codec: outcomes round-trip", async () => {
+  await fc.assert(
     fc.property(outcomes, (items: readonly OutcomeItem[]) => {
       expect(decodeOutcomes(received(encodeOutcomes(items)))).toEqual(items);
     }),
   );
 });
 
-test("session codec: splitting into frames keeps every item in order, and no frame greatly exceeds the limit", () => {
+test("session codec: splitting into frames keeps every item in order, and no frame greatly exceeds the limit", async () => {
   const frameBytes = 200;
-  fc.assert(
+  await fc.assert(
     fc.property(operations, outcomes, (asked, answered) => {
       expect(packOperations(asked, frameBytes).flatMap((frame) => decodeOperations(frame))).toEqual(
         asked.map(withCommand),
@@ -220,8 +220,8 @@ test("session codec: splitting into frames keeps every item in order, and no fra
   );
 });
 
-test("session codec: a truncated or mutated frame is rejected with invalid_argument, or is still well formed", () => {
-  fc.assert(
+test("session codec: a truncated or mutated frame is rejected with invalid_argument, or is still well formed", async () => {
+  await fc.assert(
     fc.property(operations, outcomes, fc.nat(), fc.nat(255), (asked, answered, position, byte) => {
       for (const [frame, decode] of [
         [encodeOperations(asked), decodeOperations],

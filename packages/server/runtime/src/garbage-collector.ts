@@ -1,7 +1,7 @@
 // Settings of V8's garbage collector for kvorum's own processes, never for an application's.
 
 /** V8's flags change between its versions, and it prints an error for one that it does not know. */
-const MEASURED_NODE_MAJOR = 24;
+const MEASURED_NODE_MAJOR = 26;
 
 const FLAGS = [
   // With a small heap and many short-lived buffers, V8 would run several full collections per second.

@@ -21,7 +21,7 @@ export function snapshotRows(
   let bytes = 0;
   for (const table of after === null ? TABLES : TABLES.slice(TABLES.indexOf(after.table))) {
     let start = after?.table === table ? successorOf(after.key) : new Uint8Array();
-    for (let limit = 1; ; ) {
+    for (let limit = 1; ;) {
       const pairs = reader.range(table, { start, end: KEY_END, limit, reverse: false });
       for (const [key, value] of pairs) {
         bytes += key.length + value.length;

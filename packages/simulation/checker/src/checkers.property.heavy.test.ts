@@ -1,5 +1,5 @@
 import { createPrng } from "@kvorum/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type CheckContext, type CheckResult, checkHistory } from "./check-history.ts";
 import { checkStrictSerializability } from "./check-strict-serializability.ts";
@@ -31,9 +31,9 @@ const contextOf = ({ log, certificate }: RandomHistory): CheckContext => ({
 });
 const messagesOf = ({ violations }: CheckResult): readonly string[] => violations.map(({ message }) => message);
 
-test("checkers: a correct history is accepted, and every checker has had something to check", () => {
+test("checkers: a correct history is accepted, and every checker has had something to check", async () => {
   const checked = new Map<CheckerName, number>();
-  fc.assert(
+  await fc.assert(
     fc.property(options({ operations: 150 }), (chosen) => {
       const history = createRandomHistory(chosen);
       const result = checkHistory(history.events, contextOf(history));
@@ -58,8 +58,8 @@ test("checkers: a correct history is accepted, and every checker has had somethi
   }
 });
 
-test("checkers: a correct history is accepted without its log too", () => {
-  fc.assert(
+test("checkers: a correct history is accepted without its log too", async () => {
+  await fc.assert(
     fc.property(withoutFailover({ operations: 150 }), (chosen) => {
       const { events } = createRandomHistory(chosen);
       const context: CheckContext = { log: null, certificate: new Set(), clockErrorMs: 0 };
@@ -69,8 +69,8 @@ test("checkers: a correct history is accepted without its log too", () => {
   );
 });
 
-test("checkLinearizability: a correct history is accepted", () => {
-  fc.assert(
+test("checkLinearizability: a correct history is accepted", async () => {
+  await fc.assert(
     fc.property(withoutFailover({ operations: 60 }), (chosen) => {
       const { events } = createRandomHistory(chosen);
       const verdict = checkLinearizability(committed(events), { stepsMax: 200_000 });
@@ -244,9 +244,9 @@ const CORRUPTIONS: readonly Corruption[] = [
   { name: "a bound is not kept", checker: "bounded-staleness", corrupt: serveBoundedFromThePast },
 ];
 
-test.each(CORRUPTIONS)("checkers: rejects every history in which $name", ({ checker, corrupt }) => {
+test.each(CORRUPTIONS)("checkers: rejects every history in which $name", async ({ checker, corrupt }) => {
   let corrupted = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(withoutFailover({ operations: 80 }), (chosen) => {
       const random = createPrng(chosen.seed, "corruption");
       const pick: Picker = (list) => (list.length === 0 ? null : (list[random.integer(0, list.length - 1)] ?? null));
@@ -339,9 +339,9 @@ function checkByDefinition({ operations, commits, commitByVersionstamp }: Commit
   return result.kind === "linearizable";
 }
 
-test("strict serializability: near-linear checking and the definition, by exhaustive search, agree on small histories", () => {
+test("strict serializability: near-linear checking and the definition, by exhaustive search, agree on small histories", async () => {
   const verdicts = { accepted: 0, rejected: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(withoutFailover({ operations: 14 }), fc.boolean(), (chosen, isMixedUp) => {
       const random = createPrng(chosen.seed, "mix-up");
       const pick: Picker = (list) => (list.length === 0 ? null : (list[random.integer(0, list.length - 1)] ?? null));

@@ -36,7 +36,7 @@ export async function measureClosedLoop(options: {
   const endMs = startMs + durationMs;
   let number = 0;
   const work = async (): Promise<void> => {
-    for (let startedMs = performance.now(); startedMs < endMs || number < operationsMin; ) {
+    for (let startedMs = performance.now(); startedMs < endMs || number < operationsMin;) {
       await operation(number++);
       const nowMs = performance.now();
       if (nowMs < endMs) {

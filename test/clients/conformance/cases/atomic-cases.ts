@@ -190,7 +190,7 @@ const COMMIT_CASES: readonly ConformanceCase[] = [
     name: "atomic: concurrent read-modify-writes with checks lose nothing",
     run: async ({ kv, key }) => {
       const increment = async (): Promise<void> => {
-        for (let done = false; !done; ) {
+        for (let done = false; !done;) {
           const entry = await kv.get(key("a"));
           const result = await kv
             .atomic()

@@ -87,7 +87,7 @@ export const WATCH_CASES: readonly ConformanceCase[] = [
         await kv.atomic().set(key("a"), n).set(key("b"), n).commit();
       }
       const together: boolean[] = [];
-      for (let last: unknown = 0; last !== 3; ) {
+      for (let last: unknown = 0; last !== 3;) {
         const { value: [a, b] = [] } = await reader.read();
         together.push(a?.value === b?.value);
         last = a?.value;

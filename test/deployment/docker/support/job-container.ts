@@ -7,7 +7,7 @@ import { onTestFinished } from "vitest";
 import { KVORUM } from "../../../support/kvorum.ts";
 import { runProcess } from "../../../support/run-process.ts";
 
-const IMAGE = process.env.BASE_IMAGE ?? "node:24-bookworm-slim";
+const IMAGE = process.env.BASE_IMAGE ?? "node:26-bookworm-slim";
 const PACKAGE_DIRECTORY = resolve(KVORUM, "../../../..");
 const SOCKET = "/var/run/docker.sock";
 

@@ -35,5 +35,4 @@ export interface ReceivedRequest {
 }
 
 export type ServerAddress =
-  | { readonly isTls: boolean; readonly host: string; readonly port: number }
-  | { readonly path: string };
+  { readonly isTls: boolean; readonly host: string; readonly port: number } | { readonly path: string };

@@ -2,7 +2,6 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import module from "node:module";
 import { dirname, join } from "node:path";
-import { mustExist } from "@kvorum/base";
 import { deno } from "./deno-api.ts";
 import type { HookConfig } from "./protocol.ts";
 
@@ -43,8 +42,7 @@ function giveNextOwnOutput(region: string): void {
     writeConfigurationDefaults: "writeConfigurationDefaults = async () => {};",
     writeAppTypeDeclarations: "writeAppTypeDeclarations = async () => {};",
   };
-  const registerHooks = mustExist(module.registerHooks, "module.registerHooks of Node 22.15");
-  registerHooks({
+  module.registerHooks({
     load(url, context, nextLoad) {
       const loaded = nextLoad(url, context);
       const name = NEXT_FILE.exec(url)?.groups?.name ?? "";

@@ -15,7 +15,7 @@ export function isSerializable(steps: readonly Step[]): boolean {
     }
   }
   // The graph has no cycle if removing the actors without successors empties it.
-  for (let size = -1; size !== successors.size; ) {
+  for (let size = -1; size !== successors.size;) {
     size = successors.size;
     for (const [actor, own] of successors) {
       if (![...own].some((other) => successors.has(other))) {

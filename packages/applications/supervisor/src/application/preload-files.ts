@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { type HookConfig, nodeOptionsOf, type PortTable } from "@kvorum/preload/dev-protocol";
 import { IS_CLONE, KVORUM_DIRECTORY, provideBuildTool } from "@kvorum/runtime/files";
 
-const NODE_MAJOR_MIN = 22;
+const NODE_MAJOR_MIN = 26;
 
 /** The published package includes the bundle. A clone builds it from its current sources, into `temporaryDirectory`. */
 export async function readPreloadBundle(

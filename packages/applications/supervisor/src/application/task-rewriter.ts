@@ -257,7 +257,7 @@ function namesIn({ tasks }: Project, pattern: string): readonly string[] {
 /** The tasks after their dependencies, each once. Those of one level can run in parallel. */
 function levelsOf({ tasks }: Project, names: readonly string[]): readonly (readonly string[])[] {
   const levels: (readonly string[])[] = [];
-  for (let level = names; level.length > 0; ) {
+  for (let level = names; level.length > 0;) {
     if (levels.length > tasks.size) {
       return []; // Deno reports the cycle
     }

@@ -11,8 +11,6 @@ import { flagsOfTasks } from "./task-flags.ts";
 export type Runtime = "deno" | "node";
 
 const BUNDLE = "races-process.mjs";
-/** Node 22 to 25 have it. */
-const TRANSFORM_TYPES = "--experimental-transform-types";
 
 /** The likelier one first. The other is tried if the file does not load, since a Deno project needs no manifest. */
 export function chooseRuntimes(file: string): readonly Runtime[] {
@@ -48,10 +46,7 @@ export function commandsOf(runtime: Runtime, file: string): readonly RuntimeComm
         environment: { TSX_TSCONFIG_PATH: tsconfig },
       },
       // Without "type": "module", tsx takes a file for CommonJS and refuses a top-level await. Node looks at its syntax.
-      {
-        executable: process.execPath,
-        args: [...args, ...[TRANSFORM_TYPES].filter((it) => process.allowedNodeEnvironmentFlags.has(it))],
-      },
+      { executable: process.execPath, args },
     ];
   }
   const installed = directories.map((directory) => join(directory, "node_modules", "deno", "deno")).find(existsSync);

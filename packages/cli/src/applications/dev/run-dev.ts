@@ -70,7 +70,7 @@ interface Running extends DevRun {
 }
 
 const NOT_CONNECTED = `the application has not opened a database through kvorum.
-  If it should have: the hook needs Deno 2.9 or Node 22, an inherited NODE_OPTIONS, and \`deno serve\` as the command or in its tasks`;
+  If it should have: the hook needs Deno 2.9 or Node 26, an inherited NODE_OPTIONS, and \`deno serve\` as the command or in its tasks`;
 
 /** @returns the exit code */
 export async function runDev(run: DevRun): Promise<number> {

@@ -64,7 +64,7 @@ export function argumentsAt(
 /** The commands that the first words name, outermost first. */
 function pathOf(program: Command, words: readonly string[]): readonly Command[] {
   const path: Command[] = [];
-  for (let inner: Command | undefined = program; inner !== undefined; ) {
+  for (let inner: Command | undefined = program; inner !== undefined;) {
     inner = inner.commands.find((candidate) => candidate.name() === words[path.length]);
     if (inner !== undefined) {
       path.push(inner);

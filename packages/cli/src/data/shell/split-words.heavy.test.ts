@@ -1,6 +1,6 @@
 import { KvU64 } from "@kvorum/sdk";
 import { formatKey, formatValue, parseKeyText, parseValueText } from "@kvorum/sdk/value-text";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { isUnfinished, splitWords } from "./split-words.ts";
 
@@ -25,24 +25,24 @@ test.each(['get ["a"', 'set ["a"] "x', "get '[1]"])("splitWords: %s is refused",
   expect(() => splitWords(line)).toThrow(expect.objectContaining({ code: "invalid_argument" }));
 });
 
-test("splitWords: any JSON is one word", () => {
+test("splitWords: any JSON is one word", async () => {
   const documents = fc
     .oneof(fc.string(), fc.array(fc.jsonValue()), fc.dictionary(fc.string(), fc.jsonValue()))
     .map((value) => JSON.stringify(value));
-  fc.assert(
+  await fc.assert(
     fc.property(documents, documents, (one, other) => {
       expect(splitWords(`set ${one}  ${other} --json`)).toEqual(["set", one, other, "--json"]);
     }),
   );
 });
 
-test("splitWords: a printed key and value come back unchanged, and only the last of their lines ends the command", () => {
+test("splitWords: a printed key and value come back unchanged, and only the last of their lines ends the command", async () => {
   const values = fc.oneof(
     fc.anything({ withBigInt: true, withDate: true, withMap: true, withSet: true, withTypedArray: true, maxDepth: 2 }),
     fc.json({ maxDepth: 1 }),
     fc.constantFrom(new KvU64(1n), new ArrayBuffer(2), /a ['"]/, new Date(Number.NaN), "1n", "NaN", "/a/", "\uFFFD"),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.string()), values, (key, value) => {
       const lines = `set ${formatKey(key)}  ${formatValue(value)} --json`.split("\n");
       expect(lines.findIndex((_, i) => !isUnfinished(lines.slice(0, i + 1).join("\n")))).toBe(lines.length - 1);

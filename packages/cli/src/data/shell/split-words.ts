@@ -15,7 +15,7 @@ const COMMANDS_WITH_VALUES = ["set", "enqueue", "atomic"];
 /** @throws KvorumError invalid_argument — a quote or bracket that is not closed */
 export function splitWords(line: string): readonly string[] {
   const words: string[] = [];
-  for (let at = skipBlanks(line, 0); at < line.length; ) {
+  for (let at = skipBlanks(line, 0); at < line.length;) {
     const end = endOfWord(line, at);
     if (end === null) {
       throw new KvorumError("invalid_argument", `a quote or bracket is not closed in: ${line.slice(at)}`);

@@ -1,28 +1,20 @@
 // What a project needs before a new script runs and passes tsc. kvorum changes none of the project's files.
 import { existsSync, readFileSync } from "node:fs";
-import module from "node:module";
 import { dirname, extname, join } from "node:path";
 import { shellWord } from "@kvorum/base";
 import { shownPath } from "@kvorum/scenario/loading";
-import { chooseRuntimes } from "@kvorum/supervisor/runtimes";
 
 /** One line each; none if the project is ready. */
 export function notesOnScript(file: string): readonly string[] {
   const directory = dirname(file);
   const hasTsconfig = findUpwards(directory, "tsconfig.json") !== undefined;
   const shown = shownPath(file);
-  const notes: string[] = [];
-  if (module.registerHooks === undefined && chooseRuntimes(file)[0] === "node") {
-    notes.push(
-      `running ${shown} needs Node 22.18 or newer, found ${process.version}; YAML scenarios work with this version`,
-    );
-  }
   // Setting "type": "module" would also satisfy tsc, but change how the project's own files are loaded.
   if (hasTsconfig && extname(file) === ".ts" && isCommonJs(findUpwards(directory, "package.json"))) {
     const rename = `mv ${shellWord(shown)} ${shellWord(shown.replace(/ts$/, "mts"))}`;
-    notes.push(`this project is CommonJS; if tsc rejects the script's imports, make it an ES module: ${rename}`);
+    return [`this project is CommonJS; if tsc rejects the script's imports, make it an ES module: ${rename}`];
   }
-  return notes;
+  return [];
 }
 
 function findUpwards(directory: string, name: string): string | undefined {

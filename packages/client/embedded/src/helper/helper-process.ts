@@ -80,7 +80,7 @@ export class HelperProcess {
       const request = serialize(call);
       const message = Buffer.allocUnsafe(LENGTH_BYTES + request.length);
       request.copy(message, message.writeUInt32LE(request.length));
-      for (let offset = 0; offset < message.length; ) {
+      for (let offset = 0; offset < message.length;) {
         offset += writeSync(descriptor, message, offset);
       }
       return deserialize(readExactly(descriptor, readExactly(descriptor, LENGTH_BYTES).readUInt32LE()));
@@ -93,7 +93,7 @@ export class HelperProcess {
 
 function readExactly(descriptor: number, sizeBytes: number): Buffer {
   const buffer = Buffer.allocUnsafe(sizeBytes);
-  for (let filled = 0; filled < sizeBytes; ) {
+  for (let filled = 0; filled < sizeBytes;) {
     try {
       const count = readSync(descriptor, buffer, filled, sizeBytes - filled, null);
       if (count === 0) {

@@ -105,7 +105,7 @@ export class ClientSubmitter implements Submitter {
   /** The state for a backup. Precondition: it was opened just now, and so is connected to another holder. */
   async *readState(): AsyncGenerator<StateChunk> {
     const connection = mustExist(this.#connection, "the connection to the holder");
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       const chunk = await connection.readChunk();
       isLast = chunk.isLast;
       yield chunk;

@@ -32,9 +32,8 @@ export interface HolderAddress {
   readonly problem?: string | undefined;
 }
 
-/** The length of an abstract name is part of it. Node 20 pads every name to the longest, and Bun refuses that one. */
-const LONGEST_NAME_BYTES = 108;
-const BUN_NAME_BYTES = 107;
+/** The length of an abstract name is part of it. This is the longest that Bun accepts. */
+const NAME_BYTES = 107;
 const OWNER_MODE = 0o600;
 const OTHERS_MODE = 0o077;
 const NAME = /^[0-9a-f]{32}$/;
@@ -53,7 +52,7 @@ export function createAddress(directory: string): HolderAddress {
 }
 
 export function createSocketAddress(): SocketAddress {
-  return { name: randomHex(), nameLengths: ownNameLengths() };
+  return { name: randomHex(), nameLengths: [NAME_BYTES] };
 }
 
 /** The name becomes part of a path. */
@@ -71,17 +70,9 @@ export function removeSocketFiles(address: SocketAddress): void {
 /** The sockets that this runtime can use. macOS allows 104 bytes, of which its TMPDIR may take any number. */
 export function socketPathsOf({ name, nameLengths }: SocketAddress, platform = process.platform): readonly string[] {
   if (platform === "linux") {
-    const lengths = ownNameLengths().filter((length) => nameLengths.includes(length));
-    return lengths.map((length) => `\0kvorum-${name}`.padEnd(length, "-"));
+    return nameLengths.includes(NAME_BYTES) ? [`\0kvorum-${name}`.padEnd(NAME_BYTES, "-")] : [];
   }
   return [platform === "win32" ? `\\\\.\\pipe\\kvorum-${name}` : `/tmp/kvorum-${name}.sock`];
-}
-
-function ownNameLengths(): readonly number[] {
-  if ("bun" in process.versions) {
-    return [BUN_NAME_BYTES];
-  }
-  return Number.parseInt(process.versions.node, 10) < 22 ? [LONGEST_NAME_BYTES] : [LONGEST_NAME_BYTES, BUN_NAME_BYTES];
 }
 
 /** Precondition: this thread holds the lock. */

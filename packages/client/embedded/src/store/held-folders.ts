@@ -31,7 +31,7 @@ type Folders = Map<string, Folder>;
 export async function holdFolder(path: string, options: HoldOptions): Promise<Submitter> {
   const { isTakeover, assertWanted, onOpening, wallNowMs } = options;
   const folders = provideFolders();
-  for (let isOpener = false; ; ) {
+  for (let isOpener = false; ;) {
     const found = folders.get(path);
     // The opener has checked under the lock, and must join: otherwise the store would stay open without a user.
     if (!isOpener) {

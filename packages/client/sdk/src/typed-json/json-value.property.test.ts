@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { KvU64, VALUE_DEPTH_MAX } from "@kvorum/keyspace";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { v8Serializer } from "../values/v8-serializer.ts";
 import { decodeJsonValue } from "./decode-json-value.ts";
@@ -28,8 +28,8 @@ const { value: values } = fc.letrec((tie) => ({
   ),
 }));
 
-test("encodeJsonValue: a value of any type round-trips through JSON", () => {
-  fc.assert(
+test("encodeJsonValue: a value of any type round-trips through JSON", async () => {
+  await fc.assert(
     fc.property(values, (value) => {
       const document: Json = JSON.parse(JSON.stringify(encodeJsonValue(value)));
       return isDeepStrictEqual(decodeJsonValue(document), value);
@@ -37,9 +37,9 @@ test("encodeJsonValue: a value of any type round-trips through JSON", () => {
   );
 });
 
-test("decodeJsonValue: a document of plain JSON is the value itself", () => {
+test("decodeJsonValue: a document of plain JSON is the value itself", async () => {
   const plain = fc.jsonValue().filter((document) => !JSON.stringify(document).includes('"$'));
-  fc.assert(fc.property(plain, (document) => isDeepStrictEqual(decodeJsonValue(document as Json), document)));
+  await fc.assert(fc.property(plain, (document) => isDeepStrictEqual(decodeJsonValue(document as Json), document)));
 });
 
 test("encodeJsonValue: a value that contains itself keeps its shape", () => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseJson } from "./parse-json.ts";
 
@@ -23,8 +23,8 @@ const { sample } = fc.letrec<{ sample: Sample }>((tie) => ({
   ),
 }));
 
-test("parseJson: rejects exactly the texts with a duplicate member or a rounded integer", () => {
-  fc.assert(
+test("parseJson: rejects exactly the texts with a duplicate member or a rounded integer", async () => {
+  await fc.assert(
     fc.property(sample, ({ text, isLossy }) => {
       if (isLossy) {
         expect(() => parseJson(text)).toThrow(/twice|cannot be represented/);

@@ -1,6 +1,6 @@
 import { unicodeStrings } from "@kvorum/base/testing";
 import { KvU64 } from "@kvorum/keyspace";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { encodeJsonValue } from "../typed-json/index.ts";
 import { formatKey, formatValue, formatValueInLine } from "./format-value.ts";
@@ -37,8 +37,8 @@ const { value: nested } = fc.letrec((tie) => ({
 const u64s = fc.bigInt(0n, 2n ** 64n - 1n).map((value) => new KvU64(value));
 const values = fc.oneof({ arbitrary: nested, weight: 30 }, u64s);
 
-test.each([formatValue, formatValueInLine])("%o: the printed text parses back to the same value", (format) => {
-  fc.assert(
+test.each([formatValue, formatValueInLine])("%o: the printed text parses back to the same value", async (format) => {
+  await fc.assert(
     fc.property(values, (value) => {
       expect(parseValueText(format(value))).toStrictEqual(value);
     }),
@@ -46,9 +46,9 @@ test.each([formatValue, formatValueInLine])("%o: the printed text parses back to
   );
 });
 
-test("formatKey: the printed key is one line, and parses back however long its parts are", () => {
+test("formatKey: the printed key is one line, and parses back however long its parts are", async () => {
   const bytes = fc.uint8Array({ maxLength: 300, size: "max" });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.oneof(wellFormed, fc.double(), fc.bigInt(), fc.boolean(), bytes)), (key) => {
       expect(formatKey(key)).not.toContain("\n");
       expect(parseKeyText(formatKey(key))).toStrictEqual(key);
@@ -56,8 +56,8 @@ test("formatKey: the printed key is one line, and parses back however long its p
   );
 });
 
-test("parseValueText: JSON means what JSON.parse says, also inside a literal", () => {
-  fc.assert(
+test("parseValueText: JSON means what JSON.parse says, also inside a literal", async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       const text = JSON.stringify(encodeJsonValue(JSON.parse(JSON.stringify(value))));
       const expected = JSON.parse(JSON.stringify(value));

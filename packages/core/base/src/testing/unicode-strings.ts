@@ -1,6 +1,6 @@
 // Well-formed Unicode strings for property tests. fast-check's unit "binary" builds a map of all 1.1 million code points,
 // which takes a second and slows every later garbage collection, and 94% of what it draws is four bytes long in UTF-8.
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** One range for each length in UTF-8, split at the surrogates, and the byte order mark, which decoders may drop. */
 const CODE_POINT_RANGES: readonly fc.IntegerConstraints[] = [

@@ -18,8 +18,7 @@ type Effect =
   | { readonly key: Uint8Array; readonly value: null };
 
 type Resolution =
-  | { readonly ok: true; readonly effects: readonly Effect[] }
-  | { readonly ok: false; readonly message: string };
+  { readonly ok: true; readonly effects: readonly Effect[] } | { readonly ok: false; readonly message: string };
 
 /** Reads the value that a key has before the write. */
 type ReadValue = (key: Uint8Array) => EncodedValue | undefined;

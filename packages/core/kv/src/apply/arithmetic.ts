@@ -8,8 +8,7 @@ import type { EncodedValue, Mutation, SumBounds } from "../operations/command.ts
 export type Arithmetic = Extract<Mutation, { readonly kind: "sum" | "min" | "max" }>;
 
 export type ArithmeticResult =
-  | { readonly ok: true; readonly value: EncodedValue }
-  | { readonly ok: false; readonly message: string };
+  { readonly ok: true; readonly value: EncodedValue } | { readonly ok: false; readonly message: string };
 
 /** An operand or result of a sum. KvU64s wrap around; V8 numbers and bigints do not. */
 type Summand =

@@ -3,7 +3,7 @@
 // them to fc.assert to replay it.
 import { bytesToHex, mustExist } from "@kvorum/base";
 import { type EncodedValue, encodeV8Number, versionstampToHex } from "@kvorum/keyspace";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { AppliedEntry, CommittedEntry } from "../operations/entry.ts";
 import { readAppliedState, readClusterState } from "../state/applied-state.ts";
@@ -88,21 +88,21 @@ const transactionPlan = fc.record({
   restarts: fc.boolean(),
 });
 
-test("stage: results, records, sizes and queues match the naive model after every entry", () => {
-  fc.assert(
+test("stage: results, records, sizes and queues match the naive model after every entry", async () => {
+  await fc.assert(
     fc.property(historyPlan, (plan) => void compareWithModel(plan)),
     { numRuns: 300 },
   );
 });
 
-test("stage: messages whose leases keep expiring match the naive model, also if the rule changes in between", () => {
+test("stage: messages whose leases keep expiring match the naive model, also if the rule changes in between", async () => {
   const messages = fc.array(enqueuePlan, { minLength: 1, maxLength: 3 });
   const round = fc.record({
     steps: fc.array(queuePlan, { maxLength: 1 }),
     sweep: fc.oneof({ weight: 3, arbitrary: fc.constant(PAUSING_SWEEP) }, { weight: 1, arbitrary: sweepPlan }),
   });
   const counts = new Set<number>();
-  fc.assert(
+  await fc.assert(
     fc.property(messages, fc.array(round, { minLength: 13, maxLength: 16 }), (enqueues, rounds) => {
       const write = { kind: "write", database: "", client: null, checks: [], mutations: [], enqueues } as const;
       const take = { kind: "queue", database: "", step: "take", deliveries: [], messagesMax: 3 } as const;
@@ -122,8 +122,8 @@ test("stage: messages whose leases keep expiring match the naive model, also if 
   expect(Math.max(...counts)).toBe(12);
 });
 
-test("stage: bytes, results and digests do not depend on transaction boundaries, failures or restarts", () => {
-  fc.assert(
+test("stage: bytes, results and digests do not depend on transaction boundaries, failures or restarts", async () => {
+  await fc.assert(
     fc.property(historyPlan, fc.array(transactionPlan, { minLength: 1, maxLength: 12 }), (plan, transactions) => {
       const entries = historyOf(plan).map(({ entry }) => entry);
       const [together, apart] = [new MemoryState(), new MemoryState()];
@@ -136,8 +136,8 @@ test("stage: bytes, results and digests do not depend on transaction boundaries,
   );
 });
 
-test("stage: every changed key is reported, or its database is reported as dropped", () => {
-  fc.assert(
+test("stage: every changed key is reported, or its database is reported as dropped", async () => {
+  await fc.assert(
     fc.property(historyPlan, (plan) => {
       const store = new MemoryState();
       const machine = openMachine(store);
@@ -156,8 +156,8 @@ test("stage: every changed key is reported, or its database is reported as dropp
   );
 });
 
-test("sweepDueAtMs: matches the store after every transaction and sweep", () => {
-  fc.assert(
+test("sweepDueAtMs: matches the store after every transaction and sweep", async () => {
+  await fc.assert(
     fc.property(historyPlan, (plan) => {
       const store = new MemoryState();
       const machine = openMachine(store);

@@ -1,6 +1,6 @@
 import { type ClientId, createWallMs, KvorumError, parseClientId } from "@kvorum/base";
 import { type ValueEncoding, versionstampFromBytes } from "@kvorum/keyspace";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { SEQUENCE_MAX } from "../limits.ts";
 import type {
@@ -81,16 +81,16 @@ const command: fc.Arbitrary<Command> = fc.oneof(
   database.map((name): Command => ({ kind: "drop_database", database: name })),
 );
 
-test("decodeCommand: round-trips every command", () => {
-  fc.assert(
+test("decodeCommand: round-trips every command", async () => {
+  await fc.assert(
     fc.property(command, (original) => {
       expect(decodeCommand(encodeCommand(original))).toEqual(original);
     }),
   );
 });
 
-test("encodeCommand: a write fills its precomputed size, and the default database's name is omitted", () => {
-  fc.assert(
+test("encodeCommand: a write fills its precomputed size, and the default database's name is omitted", async () => {
+  await fc.assert(
     fc.property(atomicWrite, (write) => {
       const bytes = encodeCommand({ kind: "write", write });
       expect(bytes.length).toBe(2 + atomicWriteSizeBytes(write));
@@ -101,8 +101,8 @@ test("encodeCommand: a write fills its precomputed size, and the default databas
   );
 });
 
-test("decodePayload: round-trips every list of commands", () => {
-  fc.assert(
+test("decodePayload: round-trips every list of commands", async () => {
+  await fc.assert(
     fc.property(fc.array(command, { minLength: 1, maxLength: 20 }), (originals) => {
       const commands = originals.map(encodeCommand);
       expect(decodePayload(encodePayload(commands))).toEqual(commands);
@@ -110,8 +110,8 @@ test("decodePayload: round-trips every list of commands", () => {
   );
 });
 
-test("decodeCommand: corrupt bytes are either rejected or round-trip", () => {
-  fc.assert(
+test("decodeCommand: corrupt bytes are either rejected or round-trip", async () => {
+  await fc.assert(
     fc.property(command, fc.nat(), fc.integer({ min: 0, max: 255 }), (original, at, byte) => {
       const bytes = encodeCommand(original);
       bytes[at % bytes.length] = byte;

@@ -56,7 +56,7 @@ export function dueTimers(reader: StateReader, nowMs: WallMs, limit: number): Ti
 
 /** Timers that are due after `afterMs` and by `lastMs`, read in batches. The caller may move them to `afterMs`. */
 export function* timersBetween(reader: StateReader, afterMs: WallMs, lastMs: WallMs): Generator<Timer> {
-  for (let start: Uint8Array | undefined = keyAfter(afterMs); start !== undefined; ) {
+  for (let start: Uint8Array | undefined = keyAfter(afterMs); start !== undefined;) {
     const timers = readTimers(reader, start, keyAfter(lastMs), SWEEP_ROWS_MAX);
     const last = timers[SWEEP_ROWS_MAX - 1];
     start = last && successorOf(timerKey(last));

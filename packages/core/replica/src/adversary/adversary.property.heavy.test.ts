@@ -5,7 +5,7 @@ import { createEpoch, createInstantMs, createLogIndex, createTerm, createWallMs,
 import { type EncodedValue, encodeKey } from "@kvorum/keyspace";
 import { type Command, encodeCommand, encodePayload, type KvEntry, type ReadRange, readRanges } from "@kvorum/kv";
 import type { Entry } from "@kvorum/raft";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Applier } from "../apply/applier.ts";
 import type { CommittedLog } from "../log/committed-log.ts";
@@ -57,8 +57,8 @@ const range = fc.record({
   reverse: fc.boolean(),
 });
 
-test("Adversary: shows exactly the oldest prefix that the bound allows, and never moves backwards", () => {
-  fc.assert(
+test("Adversary: shows exactly the oldest prefix that the bound allows, and never moves backwards", async () => {
+  await fc.assert(
     fc.property(
       fc.array(step, { minLength: 1, maxLength: 40 }),
       fc.array(range, { minLength: 1, maxLength: 3 }),

@@ -1,5 +1,5 @@
 import { createInstantMs, createLogIndex } from "@kvorum/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { UNLIMITED_CAPACITY } from "../ports/disk-capacity.ts";
 import { type CompactionView, nextCompaction } from "./compaction.ts";
@@ -79,9 +79,9 @@ test("nextCompaction: one checkpoint serves two compactions of a growing log", (
   expect(steps.slice(0, 4)).toEqual(["checkpoint", "compact", "checkpoint", "compact"]);
 });
 
-test("nextCompaction: any cut is within the log, applied and checkpointed, and spares receivers below the bound", () => {
+test("nextCompaction: any cut is within the log, applied and checkpointed, and spares receivers below the bound", async () => {
   const index = fc.nat(2000).map(at);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.record({
         lastIndex: fc.integer({ min: 1, max: 2000 }).map(at),

@@ -16,7 +16,7 @@ import {
   parseRegion,
 } from "@kvorum/base";
 import type { Member } from "@kvorum/raft";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { highestEpochOf, isFrozen } from "../log/lineage.ts";
 import type { LineageRecord } from "../ports/log-store.ts";
@@ -391,15 +391,15 @@ const run = (seed: number, isPrimaryDown = false): Outcome => new World(seed).ru
 
 const SEEDS = fc.integer({ min: 1, max: 2 ** 31 - 1 });
 
-test("region failover: two leaders never serve at once, and no epoch begins twice", () => {
-  fc.assert(
+test("region failover: two leaders never serve at once, and no epoch begins twice", async () => {
+  await fc.assert(
     fc.property(SEEDS, (seed) => void run(seed)),
     { numRuns: 150 },
   );
 });
 
-test("region failover: with the primary region permanently down another takes over, and only one serves", () => {
-  fc.assert(
+test("region failover: with the primary region permanently down another takes over, and only one serves", async () => {
+  await fc.assert(
     fc.property(SEEDS, (seed) => void run(seed, true)),
     { numRuns: 40 },
   );

@@ -9,7 +9,7 @@ export function configurationsIn(
   afterIndex: number,
 ): readonly Configuration[] {
   const found: Configuration[] = [];
-  for (let next = Math.max(log.firstIndex, afterIndex + 1); next <= log.lastIndex; ) {
+  for (let next = Math.max(log.firstIndex, afterIndex + 1); next <= log.lastIndex;) {
     const entries = log.slice(createLogIndex(next), log.lastIndex, APPLY_BATCH_BYTES_MAX);
     assert(entries.length > 0, `the log has an entry at ${next}`);
     found.push(

@@ -1,5 +1,5 @@
 import { createEpoch, createLogIndex } from "@kvorum/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Lineage } from "../ports/peer-transport.ts";
 import {
@@ -82,9 +82,9 @@ test("lineage: a bookmark is ok, ahead, or lost with a message that names the br
   });
 });
 
-test("lineage: after any sequence of failovers, the fork is the last index at which the two logs agree", () => {
+test("lineage: after any sequence of failovers, the fork is the last index at which the two logs agree", async () => {
   const steps = fc.array(fc.tuple(fc.integer({ min: 1, max: 3 }), fc.nat(5)), { maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, steps, fc.nat(30), (some, others, last) => {
       const [ours, theirs] = [grow(some, 0), grow(others, 100)];
       const agree = (index: number): boolean =>

@@ -24,9 +24,7 @@ export type LineagePlace =
 
 /** Where a bookmark lies relative to a replica's log. */
 export type BookmarkPlace =
-  | { readonly kind: "ok" }
-  | { readonly kind: "lost"; readonly message: string }
-  | { readonly kind: "ahead" };
+  { readonly kind: "ok" } | { readonly kind: "lost"; readonly message: string } | { readonly kind: "ahead" };
 
 /** The epoch of the entry at `index`; for a future index, the epoch that it would belong to. */
 export function epochAt(lineage: Lineage, index: LogIndex): Epoch {

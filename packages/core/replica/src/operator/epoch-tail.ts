@@ -51,7 +51,7 @@ export function readEpochTail({ log, branches, status }: TailSources, fork: Fork
 }
 
 function* logEntries(log: TailSources["log"], { forkIndex }: Fork): Generator<Entry> {
-  for (let next = Math.max(forkIndex + 1, log.firstIndex); next <= log.lastIndex; ) {
+  for (let next = Math.max(forkIndex + 1, log.firstIndex); next <= log.lastIndex;) {
     const entries = log.slice(createLogIndex(next), log.lastIndex, BRANCH_SLICE_BYTES);
     yield* entries;
     next += Math.max(1, entries.length);

@@ -91,7 +91,7 @@ export function lostWrites(given: LostWritesInput): LostWrites {
       ? input
       : { commitsBeforeFork: { ...input.commitsBeforeFork, isComplete: false } },
   );
-  for (let from = firstIndex; from <= commitBounds.possibleIndex; ) {
+  for (let from = firstIndex; from <= commitBounds.possibleIndex;) {
     const entries = newest.log.slice(createLogIndex(from), commitBounds.possibleIndex, LOST_WRITES_SLICE_BYTES);
     assert(entries.length > 0, `the log of ${newest.datacenter} has entry ${from}`);
     for (const entry of entries) {

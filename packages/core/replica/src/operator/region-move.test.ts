@@ -8,7 +8,7 @@ import {
   parseRegion,
 } from "@kvorum/base";
 import type { Configuration } from "@kvorum/raft";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   type DesiredConfiguration,
@@ -133,7 +133,7 @@ test("configuration move: removing a learner needs no change of voters", () => {
   expect(move).toMatchObject({ request: { kind: "change_configuration", ...desired } });
 });
 
-test("configuration move: any change completes within five requests, under any leader", () => {
+test("configuration move: any change completes within five requests, under any leader", async () => {
   const split = fc
     .shuffledSubarray([...ALL], { minLength: ALL.length })
     .chain((shuffled) =>
@@ -141,19 +141,24 @@ test("configuration move: any change completes within five requests, under any l
         .integer({ min: 1, max: ALL.length })
         .map((count) => ({ voters: shuffled.slice(0, count), learners: shuffled.slice(count) })),
     );
-  fc.assert(
-    fc.property(split, split, fc.infiniteStream(fc.nat()), (from, desired, picks) => {
-      const pick = (voters: readonly DatacenterId[]): DatacenterId =>
-        mustExist(voters[(picks.next().value ?? 0) % voters.length], "a voter");
-      let cluster: Cluster = { leader: pick(from.voters), configuration: { ...from, outgoing: [] } };
-      let move = nextConfigurationMove(desired, statusesOf(cluster));
-      for (let asked = 0; asked < 5 && move.kind === "ask"; asked++) {
-        cluster = follow(cluster, move, pick);
-        move = nextConfigurationMove(desired, statusesOf(cluster));
-      }
-      expect(move.kind).toBe("done");
-      expect(new Set(cluster.configuration.voters)).toEqual(new Set(desired.voters));
-    }),
+  await fc.assert(
+    fc.property(
+      split,
+      split,
+      fc.iterator(fc.nat(), { minLength: Number.POSITIVE_INFINITY }),
+      (from, desired, picks) => {
+        const pick = (voters: readonly DatacenterId[]): DatacenterId =>
+          mustExist(voters[(picks.next().value ?? 0) % voters.length], "a voter");
+        let cluster: Cluster = { leader: pick(from.voters), configuration: { ...from, outgoing: [] } };
+        let move = nextConfigurationMove(desired, statusesOf(cluster));
+        for (let asked = 0; asked < 5 && move.kind === "ask"; asked++) {
+          cluster = follow(cluster, move, pick);
+          move = nextConfigurationMove(desired, statusesOf(cluster));
+        }
+        expect(move.kind).toBe("done");
+        expect(new Set(cluster.configuration.voters)).toEqual(new Set(desired.voters));
+      },
+    ),
   );
 });
 

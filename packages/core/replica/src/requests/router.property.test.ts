@@ -1,7 +1,7 @@
 // Property test: under any sequence of events, each read completes once, by its deadline, at its consistency level.
 import { createEpoch, createLogIndex } from "@kvorum/base";
 import type { Consistency, Outcome } from "@kvorum/kv";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { REQUEST_SWEEP_INTERVAL_MS } from "../limits.ts";
 import { elsewhere, here, RouterHarness } from "../testing/router-harness.ts";
@@ -145,8 +145,8 @@ class Run {
   }
 }
 
-test("Router: every read completes exactly once and never violates its consistency level", () => {
-  fc.assert(
+test("Router: every read completes exactly once and never violates its consistency level", async () => {
+  await fc.assert(
     fc.property(fc.boolean(), fc.array(step, { maxLength: 60 }), (isLeader, steps) => {
       const run = new Run(isLeader);
       for (const each of steps) {

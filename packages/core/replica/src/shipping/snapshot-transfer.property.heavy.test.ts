@@ -10,7 +10,7 @@ import {
   type InstantMs,
   parseDatacenterId,
 } from "@kvorum/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { SNAPSHOT_SOURCE_SILENCE_MS_MAX } from "../limits.ts";
 import type { PeerMessage } from "../ports/peer-transport.ts";
@@ -129,8 +129,8 @@ const fate: fc.Arbitrary<Fate> = fc.oneof(
   { weight: 1, arbitrary: fc.constant("damaged" as const) },
 );
 
-test("snapshot transfer: under loss, delay, duplication and corruption, rows arrive intact or the transfer reports failure", () => {
-  fc.assert(
+test("snapshot transfer: under loss, delay, duplication and corruption, rows arrive intact or the transfer reports failure", async () => {
+  await fc.assert(
     fc.property(fc.nat(120), fc.nat(200), fc.array(fate, { minLength: 1, maxLength: 200 }), (count, bytes, fates) => {
       const transfer = new LossyTransfer(numberedRows(count, bytes), fates);
       const result = transfer.run();
@@ -143,11 +143,11 @@ test("snapshot transfer: under loss, delay, duplication and corruption, rows arr
   );
 });
 
-test("snapshot transfer: message loss alone never fails it while some messages are delivered", () => {
+test("snapshot transfer: message loss alone never fails it while some messages are delivered", async () => {
   // Too few consecutive losses to time out the source; the three deliveries keep losses from locking in step with pulls
   // and responses.
   const losses = fc.array(fc.constantFrom<Fate>("delivered", "delivered", "lost"), { maxLength: 15 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(120), losses, (count, fates) => {
       const transfer = new LossyTransfer(numberedRows(count, 100), [...fates, "delivered", "delivered", "delivered"]);
       expect(transfer.run()).toEqual({ kind: "received", base: BASE });

@@ -205,7 +205,7 @@ export class SnapshotFetch {
   }
 
   #writeInOrder(): void {
-    for (let message = this.#ahead.get(this.#nextChunk); message !== undefined; ) {
+    for (let message = this.#ahead.get(this.#nextChunk); message !== undefined;) {
       this.#chainedChecksum = chainChecksum(this.#chainedChecksum, message.checksum);
       if (this.#chainedChecksum !== message.chainedChecksum) {
         this.#state = { kind: "failed", reason: "snapshot_corrupt" };

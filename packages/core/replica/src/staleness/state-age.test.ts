@@ -1,5 +1,5 @@
 import { createInstantMs, createLogIndex } from "@kvorum/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { AGE_PROOFS_PENDING_MAX } from "../limits.ts";
 import { StateAge, TimestampEcho } from "./state-age.ts";
@@ -114,8 +114,8 @@ const round: fc.Arbitrary<Round> = fc.record({
   delaysMs: fc.tuple(delayMs, delayMs, delayMs, delayMs),
 });
 
-test("StateAge: over any delays, offsets and allowed drifts, and over a relay, no commit before the proven instant is missing", () => {
-  fc.assert(
+test("StateAge: over any delays, offsets and allowed drifts, and over a relay, no commit before the proven instant is missing", async () => {
+  await fc.assert(
     fc.property(fc.tuple(clock, clock, clock), fc.array(round), ([leaderAt, relayAt, learnerAt], rounds) => {
       // Two rates within 2 % of real time differ by at most 0.04 / 0.98.
       const options = { clockDriftShareMax: 0.041 };

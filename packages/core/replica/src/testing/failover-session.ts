@@ -222,7 +222,7 @@ export class FailoverSession {
   }
 
   async #settle(): Promise<void> {
-    for (let isBusy = true; isBusy; ) {
+    for (let isBusy = true; isBusy;) {
       await this.#tick();
       const messages = this.#inFlight.splice(0);
       this.#deliver(messages, { isPrinted: false });

@@ -37,16 +37,7 @@ const INDEX_DIGITS = 15;
 const EPOCH_DIGITS = 5;
 
 type Directory =
-  | "bases"
-  | "log"
-  | "merged"
-  | "origin"
-  | "epochs"
-  | "idle"
-  | "gaps"
-  | "replaced"
-  | "diverged"
-  | "retention";
+  "bases" | "log" | "merged" | "origin" | "epochs" | "idle" | "gaps" | "replaced" | "diverged" | "retention";
 
 export interface Segment {
   readonly name: string;

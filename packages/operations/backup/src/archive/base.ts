@@ -116,7 +116,7 @@ export function decodePart(compressed: Uint8Array): readonly BackupChunk[] {
   const plain = gunzipSync(compressed);
   const part = new Uint8Array(plain.buffer, plain.byteOffset, plain.length);
   const chunks: BackupChunk[] = [];
-  for (let offset = 0; offset < part.length; ) {
+  for (let offset = 0; offset < part.length;) {
     const { bytes, checksum } = decodeChunkHead(part.subarray(offset, offset + CHUNK_HEAD_BYTES));
     offset += CHUNK_HEAD_BYTES + bytes;
     const rows = decodeRows(part.subarray(offset - bytes, offset));

@@ -18,7 +18,7 @@ export async function* readLog(
 ): AsyncGenerator<NamedBatch> {
   const unreadable = new Set<string>();
   let index = afterIndex;
-  for (let chain = chainAfter(pieces, index); ; ) {
+  for (let chain = chainAfter(pieces, index); ;) {
     try {
       for await (const { segment, decode } of fetchSegments(
         store,

@@ -116,7 +116,7 @@ class Draft {
     }
     try {
       // A nearly full disk causes short writes without an error.
-      for (let done = 0; done < bytes.length; ) {
+      for (let done = 0; done < bytes.length;) {
         done += (await promisify(write)(fd, bytes, done, bytes.length - done, offset + done)).bytesWritten;
       }
       if (this.#spool === null) {

@@ -20,17 +20,3 @@ export function encodingFromDeno(number: unknown): ValueEncoding {
   }
   return encoding;
 }
-
-/**
- * Loaded on demand, so that other commands start faster.
- * @param option the one that needs it
- * @throws KvorumError invalid_config — this Node lacks it
- */
-export function loadSqlite(option: string): Promise<typeof import("node:sqlite")> {
-  return import("node:sqlite").catch((cause: unknown) => {
-    throw new KvorumError("invalid_config", `${option} needs node:sqlite, which Node ${process.version} lacks`, {
-      cause,
-      remedy: "run the command with Node 22 or newer",
-    });
-  });
-}

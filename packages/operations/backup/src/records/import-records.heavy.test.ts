@@ -2,7 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import { createEpoch, createLogIndex } from "@kvorum/base";
 import { createVersionstamp, encodeKey, VALUE_BYTES_MAX } from "@kvorum/keyspace";
 import { type AtomicWrite, type Operation, type Outcome, validateAtomicWrite } from "@kvorum/kv";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { importRecords, type SourcedRecord } from "./import-records.ts";
 import type { ImportedRecord } from "./record-line.ts";
@@ -61,7 +61,7 @@ function run(sink: Sink, source: AsyncIterable<SourcedRecord<number>>, signal?: 
 test("importRecords: every record is in one write, in order, and every write is within Deno's limits", async () => {
   const sizes = fc.array(fc.tuple(fc.nat(1_000), fc.nat(VALUE_BYTES_MAX)), { maxLength: 60 });
   await fc.assert(
-    fc.asyncProperty(sizes, fc.nat(700), async (large, small) => {
+    fc.property(sizes, fc.nat(700), async (large, small) => {
       const records = [...large.map(([key, value]) => recordOf(key, value)), ...new Array(small).fill(recordOf(4, 4))];
       const sink = new Sink(Number.POSITIVE_INFINITY);
       await run(sink, numbered(records));

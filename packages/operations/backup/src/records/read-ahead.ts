@@ -6,7 +6,7 @@
  */
 export async function* readAhead<Item>(source: AsyncGenerator<Item, void>): AsyncGenerator<Item, void> {
   try {
-    for (let next = await source.next(); !next.done; ) {
+    for (let next = await source.next(); !next.done;) {
       const following = source.next();
       following.catch(() => undefined); // thrown below, once the consumer gets there
       yield next.value;

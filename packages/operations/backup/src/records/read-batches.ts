@@ -16,7 +16,7 @@ export const ALL_KEYS: KeyRange = prefixRange(new Uint8Array(0));
 
 /** @throws KvorumError of the read that failed */
 export async function* readBatches(reader: DatabaseReader, range: KeyRange): AsyncGenerator<readonly KvEntry[], void> {
-  for (let { start } = range; ; ) {
+  for (let { start } = range; ;) {
     const { ranges } = await readOnce(reader, { start, end: range.end }, EXPORT_BATCH_RECORDS);
     const [entries = []] = ranges;
     yield entries;

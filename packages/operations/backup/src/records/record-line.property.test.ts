@@ -3,7 +3,7 @@ import { serialize } from "node:v8";
 import { unicodeStrings } from "@kvorum/base/testing";
 import { decodeValue, type EncodedValue, encodeKey, encodeValue, KvU64 } from "@kvorum/keyspace";
 import { v8Serializer } from "@kvorum/sdk";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { formatEnd, formatHeader, formatRecord, type ImportedRecord, parseRecordsLine } from "./record-line.ts";
 
@@ -62,8 +62,8 @@ function meaningOf(value: EncodedValue): unknown {
   }
 }
 
-test("formatRecord: any record round-trips, byte for byte if its value is undecodable", () => {
-  fc.assert(
+test("formatRecord: any record round-trips, byte for byte if its value is undecodable", async () => {
+  await fc.assert(
     fc.property(keys, values, (key, value) => {
       const line = throughLine({ key, value });
       expect({ ...line, value: isSameValue(line.value, value) }).toEqual({ key, value: true });

@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { textInPieces } from "../testing/text-in-pieces.ts";
 import { readRecords, STREAM_BEGINNING } from "./record-reader.ts";
@@ -19,18 +19,23 @@ const LAYOUTS = {
     JSON.stringify(documents, null, "\t").replaceAll("\n", "\r\n"),
 };
 
-test.for(Object.entries(LAYOUTS))("readRecords: %s, the records are the same however the bytes arrive", ([, textOf]) =>
-  fc.assert(
-    fc.asyncProperty(objects, fc.array(fc.nat()), async (documents, cuts) => {
-      const text = textOf(documents);
-      const read = await Array.fromAsync(readRecords(textInPieces(text, cuts)));
-      expect(read.map((record) => JSON.parse(record.text))).toEqual(JSON.parse(JSON.stringify(documents)));
-      for (const { position } of read) {
-        const before = Buffer.from(text).subarray(0, position.offset);
-        expect([position.lines, position.checksum]).toEqual([before.toString().split("\n").length - 1, crc32(before)]);
-      }
-    }),
-  ),
+test.for(Object.entries(LAYOUTS))(
+  "readRecords: %s, the records are the same however the bytes arrive",
+  async ([, textOf]) =>
+    await fc.assert(
+      fc.property(objects, fc.array(fc.nat()), async (documents, cuts) => {
+        const text = textOf(documents);
+        const read = await Array.fromAsync(readRecords(textInPieces(text, cuts)));
+        expect(read.map((record) => JSON.parse(record.text))).toEqual(JSON.parse(JSON.stringify(documents)));
+        for (const { position } of read) {
+          const before = Buffer.from(text).subarray(0, position.offset);
+          expect([position.lines, position.checksum]).toEqual([
+            before.toString().split("\n").length - 1,
+            crc32(before),
+          ]);
+        }
+      }),
+    ),
 );
 
 test("readRecords: resuming after any record yields the same remaining records", async () => {

@@ -104,7 +104,7 @@ export class RemoteDatabase {
 
   /** The records of a range by strong reads, in the order of the keys. @throws as `connect` */
   async *pages({ start, end }: KeyRange): AsyncGenerator<readonly RemoteEntry[], void> {
-    for (let next = start; compareBytes(next, end) < 0; ) {
+    for (let next = start; compareBytes(next, end) < 0;) {
       const range = { start: next, end };
       const page = await this.#retry(() => this.#readPage(range));
       const last = page.at(-1);

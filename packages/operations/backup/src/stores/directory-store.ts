@@ -28,10 +28,7 @@ export function openDirectoryStore(directory: string): ObjectStore {
   };
 }
 
-/**
- * Enters only the archive's own directories, since others, such as lost+found, may be unreadable.
- * It does not use Node's `recursive`, which drops entries on Node 20 (nodejs/node#48820).
- */
+/** Enters only the archive's own directories, since others, such as lost+found, may be unreadable. */
 async function* listFiles(root: string, prefix: string): AsyncGenerator<string> {
   const entries = await readdir(join(root, prefix), { withFileTypes: true }).catch((error: NodeJS.ErrnoException) =>
     error.code === "ENOENT" ? [] : Promise.reject(error),

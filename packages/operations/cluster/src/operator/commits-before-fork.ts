@@ -19,7 +19,7 @@ export async function readCommitsBeforeFork(readLog: ReadLog, forkIndex: LogInde
     while (from > firstIndex && !isComplete()) {
       const end = from;
       from = Math.max(firstIndex, end - RETRY_SEARCH.spanEntries);
-      for (let next = from; next < end; ) {
+      for (let next = from; next < end;) {
         const entries = (await readLog(next)).frames.slice(0, end - next).map(decodeEntry);
         if (entries.length === 0) {
           return { records, isComplete: false }; // compacted meanwhile

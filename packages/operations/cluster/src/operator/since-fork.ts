@@ -20,7 +20,7 @@ export async function readSinceFork(
   const commits = new RelevantCommits(writes);
   const keys = new WrittenKeys(writes);
   let next = forkIndex + 1;
-  for (let lastIndex = Number.POSITIVE_INFINITY; next <= lastIndex; ) {
+  for (let lastIndex = Number.POSITIVE_INFINITY; next <= lastIndex;) {
     const { appliedIndex, frames } = await readLog(next);
     lastIndex = Math.min(lastIndex, appliedIndex);
     if (frames.length === 0 && next <= lastIndex) {

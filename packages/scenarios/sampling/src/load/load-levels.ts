@@ -67,7 +67,7 @@ export class LoadLevels {
   /** Ends a part at each bend and each step of a ramp. Stops early after `countMax` parts. */
   #divide(whole: Interval, nextLengthMsMin: () => number, countMax: number): readonly LoadPart[] {
     const parts: LoadPart[] = [];
-    for (let { fromMs } = whole; fromMs < whole.toMs && parts.length < countMax; ) {
+    for (let { fromMs } = whole; fromMs < whole.toMs && parts.length < countMax;) {
       const changesMs = this.#ramps.map(({ curve }) => curve.nextChangeMs(fromMs, LOAD_PARTS.changeMax));
       const toMs = Math.min(whole.toMs, Math.max(Math.min(...changesMs), fromMs + Math.max(1, nextLengthMsMin())));
       parts.push({ fromMs, toMs, load: this.#loadAt((fromMs + toMs) / 2) });

@@ -130,7 +130,7 @@ function advance(queue: Queue, load: QueueLoad, { share, random }: { share: numb
   queue.trough = queue.backlog;
   queue.unused = 0;
   if (jobs <= QUEUE_MODEL.exactJobsMax) {
-    for (let left = 1; left > 0; ) {
+    for (let left = 1; left > 0;) {
       const pause = -Math.log(1 - random.float()) / jobs;
       const removed = capacity + work * (bound?.droppedShareAt(queue.backlog) ?? 0);
       moveTo(queue, queue.backlog - removed * Math.min(pause, left), bound);

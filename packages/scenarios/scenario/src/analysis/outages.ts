@@ -29,7 +29,7 @@ export function outagesFrom(
   { region, events, faults }: OutageContext,
 ): readonly Outage[] {
   const outages: Outage[] = [];
-  for (let from = 0; from < samples.length; ) {
+  for (let from = 0; from < samples.length;) {
     const first = samples.findIndex(({ code }, i) => i >= from && code !== null);
     const firstFailed = samples[first];
     if (firstFailed === undefined) {

@@ -13,7 +13,7 @@ const frozen: Machine = (atMs) => (atMs >= 4_000 && atMs < 4_600 ? 4_600 - atMs 
 function observe(machine: Machine): SchedulingDelays {
   let nowMs = 0;
   const delays = new SchedulingDelays(() => nowMs);
-  for (const unread: number[] = []; nowMs < RUN_MS; ) {
+  for (const unread: number[] = []; nowMs < RUN_MS;) {
     const delayMs = machine(nowMs + 50);
     nowMs += 50 + delayMs;
     delays.add(null, [delayMs]);
@@ -59,7 +59,7 @@ test("SchedulingDelays: idle nodes do not dilute the delay of the node that serv
   const delays = new SchedulingDelays(() => nowMs);
   for (const datacenter of "abcdefghi") {
     const machine = datacenter === "e" ? contended : () => QUIET_MS;
-    for (nowMs = 0; nowMs < RUN_MS; ) {
+    for (nowMs = 0; nowMs < RUN_MS;) {
       const delayMs = machine(nowMs + 50);
       nowMs += 50 + delayMs;
       delays.add(datacenter, [delayMs]);

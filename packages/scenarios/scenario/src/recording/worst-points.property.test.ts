@@ -1,5 +1,5 @@
 import { SAMPLE_MS_SIM } from "@kvorum/report";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { SERIES_POINTS_MAX } from "../limits.ts";
 import { planRun, type RunPlan } from "../run-plan.ts";
@@ -48,9 +48,9 @@ test("worst points: a run of an hour has no more of them than one of a minute, a
   }
 });
 
-test("worst points: the maximum of the run and of every phase is the maximum of its samples", () => {
+test("worst points: the maximum of the run and of every phase is the maximum of its samples", async () => {
   const phaseMs = fc.integer({ min: 1, max: 300 }).map((tenths) => tenths * 130);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(phaseMs, { minLength: 1, maxLength: 16 }), fc.integer(), (durationsMs, salt) => {
       const plan = planOf(...durationsMs);
       const looks = looksOf(Math.ceil((plan.totalMs + 900) / SAMPLE_MS_SIM) * SAMPLE_MS_SIM, (i) =>

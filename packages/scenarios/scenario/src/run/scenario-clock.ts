@@ -19,7 +19,7 @@ export class ScenarioClock implements ClusterClock {
   }
 
   async sleepUntil(atMs: number, signal: AbortSignal): Promise<void> {
-    for (let isDue = false; !isDue && !signal.aborted; ) {
+    for (let isDue = false; !isDue && !signal.aborted;) {
       const sleep = new AbortController();
       const wake = (): void => sleep.abort(null);
       signal.addEventListener("abort", wake);

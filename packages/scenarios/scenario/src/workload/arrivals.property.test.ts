@@ -1,5 +1,5 @@
 import { createPrng } from "@kvorum/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { placedPhase } from "../testing/sim-context.ts";
 import { type ArrivalRate, createArrivals, type LoadPhase } from "./arrivals.ts";
@@ -78,8 +78,8 @@ function rateAt({ ratePerSecond, ramp }: ArrivalRate, atMs: number): number {
   return rate;
 }
 
-test("createArrivals: they ascend, within the phases that are asked for, and a seed fixes them", () => {
-  fc.assert(
+test("createArrivals: they ascend, within the phases that are asked for, and a seed fixes them", async () => {
+  await fc.assert(
     fc.property(rateArbitrary, phasesArbitrary, fc.nat(), (rate, phases, seed) => {
       const [first, second] = [1, 2].map(() => [...createArrivals(rate, phases, createPrng(seed))]);
       expect(first).toEqual(second);
@@ -95,8 +95,8 @@ test("createArrivals: they ascend, within the phases that are asked for, and a s
   );
 });
 
-test("createArrivals: their number matches rate, ramp and load", () => {
-  fc.assert(
+test("createArrivals: their number matches rate, ramp and load", async () => {
+  await fc.assert(
     fc.property(rateArbitrary, phasesArbitrary, fc.nat(), (rate, phases, seed) => {
       const expected = expectedCount(rate, phases);
       const found = [...createArrivals(rate, phases, createPrng(seed))].length;

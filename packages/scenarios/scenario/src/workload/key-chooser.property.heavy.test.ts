@@ -1,5 +1,5 @@
 import { createPrng } from "@kvorum/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { createKeyChooser, zipfCumulative } from "./key-chooser.ts";
 
@@ -14,8 +14,8 @@ const keysArbitrary = fc.record({
   hotPercent: fc.double({ min: 0, max: 100, noNaN: true }),
 });
 
-test("createKeyChooser: every draw is a key, and a seed fixes the draws", () => {
-  fc.assert(
+test("createKeyChooser: every draw is a key, and a seed fixes the draws", async () => {
+  await fc.assert(
     fc.property(keysArbitrary, fc.nat(), (keys, seed) => {
       const draws = [1, 2].map(() => {
         const choose = createKeyChooser(keys, createPrng(seed));
@@ -27,8 +27,8 @@ test("createKeyChooser: every draw is a key, and a seed fixes the draws", () => 
   );
 });
 
-test("zipfCumulative: it rises to one, by ever smaller steps", () => {
-  fc.assert(
+test("zipfCumulative: it rises to one, by ever smaller steps", async () => {
+  await fc.assert(
     fc.property(keysArbitrary, ({ count, theta }) => {
       const cumulative = zipfCumulative(count, theta);
       const steps = Array.from(cumulative, (value, i) => value - (cumulative[i - 1] ?? 0));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseWorkload, placedPhase, startSim } from "../testing/sim-context.ts";
 import type { PlannedOperation } from "./workload-driver.ts";
@@ -23,7 +23,7 @@ const PHASES = [
 
 test("plan: for every kind of workload it is in time order and deterministic", async () => {
   await using sim = await startSim({ workload: { kind: "bank", ratePerSecond: 1 } });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...WORKLOADS), fc.integer({ min: 1, max: 5 }), fc.nat(), (workload, clients, seed) => {
       const context = { ...sim.context, random: sim.context.random.stream(`${seed}`) };
       const parsed = parseWorkload({ ...workload, clients, ratePerSecond: 50 });

@@ -38,8 +38,8 @@ export const socketLookup: LookupFunction = (host, { all }, callback) => {
 };
 
 /**
- * Starts libuv's pool with a lookup thread for each name. It has no effect once the pool runs, which under Node 22 it does before any
- * module is loaded, or if the user has set UV_THREADPOOL_SIZE.
+ * Starts libuv's pool with a lookup thread for each name. It has no effect once the pool runs,
+ * or if the user has set UV_THREADPOOL_SIZE.
  * @param hosts names or IP addresses, without ports
  */
 export function reserveLookupThreads(hosts: readonly string[]): void {

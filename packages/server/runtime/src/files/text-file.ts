@@ -31,7 +31,7 @@ function readBytes(path: string, name: string, bytesMax: number): Uint8Array {
   try {
     descriptor = open(path);
     const pieces: Uint8Array[] = [];
-    for (let bytes = 0; bytes <= bytesMax; ) {
+    for (let bytes = 0; bytes <= bytesMax;) {
       const piece = Buffer.allocUnsafe(PIECE_BYTES);
       const found = readSync(descriptor, piece);
       if (found === 0) {

@@ -36,7 +36,7 @@ export async function copyDataFile(
     try {
       await target.writeFile(metaPages);
       const buffer = new Uint8Array(Math.min(COPY_STEP_BYTES, usedBytes));
-      for (let position = metaPages.length; position < usedBytes; ) {
+      for (let position = metaPages.length; position < usedBytes;) {
         const { bytesRead } = await source.read(buffer, 0, Math.min(buffer.length, usedBytes - position), position);
         if (bytesRead === 0) {
           // The last pages were allocated and freed without being written.

@@ -15,7 +15,7 @@ export type ReadRows = (after: RowPosition | null) => readonly StateRow[];
 
 /** One step per event loop iteration. It holds no read transaction in between, so the file does not grow meanwhile. */
 export async function forAllRows(readRows: ReadRows, visit?: (rows: readonly StateRow[]) => void): Promise<void> {
-  for (let after: RowPosition | null = null; ; ) {
+  for (let after: RowPosition | null = null; ;) {
     const rows = readRows(after);
     visit?.(rows);
     after = rows.at(-1) ?? null;

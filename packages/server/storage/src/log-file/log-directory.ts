@@ -125,7 +125,7 @@ class DiskFile implements LogFile {
   }
 
   #writeRest(offset: number, rest: Uint8Array): void {
-    for (let written = 0; written < rest.length; ) {
+    for (let written = 0; written < rest.length;) {
       written += writevSync(this.#descriptor, [rest.subarray(written)], offset + written);
     }
   }

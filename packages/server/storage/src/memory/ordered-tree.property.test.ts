@@ -1,13 +1,13 @@
 import { compareBytes, createPrng } from "@kvorum/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { OrderedTree } from "./ordered-tree.ts";
 
 const EVERYTHING = { start: new Uint8Array(), end: new Uint8Array(9).fill(0xff), limit: 1e9, reverse: false };
 const changeArbitrary = fc.record({ key: fc.uint8Array({ minLength: 1, maxLength: 2 }), removes: fc.boolean() });
 
-test("ordered tree: agrees with a sorted map, and earlier trees never change", () => {
-  fc.assert(
+test("ordered tree: agrees with a sorted map, and earlier trees never change", async () => {
+  await fc.assert(
     fc.property(fc.array(changeArbitrary, { maxLength: 400 }), (changes) => {
       const model = new Map<string, Uint8Array>();
       let tree = OrderedTree.empty;

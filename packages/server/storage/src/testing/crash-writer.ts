@@ -56,7 +56,7 @@ async function compactLog({ log, state }: Stores): Promise<void> {
 async function receiveCopy({ state }: Stores): Promise<void> {
   const snapshot = state.openSnapshot();
   const install = await state.beginInstall();
-  for (let rows = snapshot.rows(null, ROWS_BYTES_MAX); rows.length > 0; ) {
+  for (let rows = snapshot.rows(null, ROWS_BYTES_MAX); rows.length > 0;) {
     install.put(rows);
     rows = snapshot.rows(rows.at(-1) ?? null, ROWS_BYTES_MAX);
   }

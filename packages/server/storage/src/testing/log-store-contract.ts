@@ -3,7 +3,7 @@ import { deepStrictEqual } from "node:assert";
 import { createLogIndex, KvorumError } from "@kvorum/base";
 import type { Entry, HardState } from "@kvorum/raft";
 import type { LineageRecord } from "@kvorum/replica";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { createTestEntries, createTestEntry, createTestHardState, createTestLineage } from "./entries.ts";
 import { type LogContract, type LogStoreHarness, registerLogDrops } from "./log-drop-contract.ts";
@@ -224,7 +224,7 @@ type Step = typeof stepArbitrary extends fc.Arbitrary<infer S> ? S : never;
 
 function registerModel(name: string, createHarness: CreateHarness): void {
   test(`${name} log store: agrees with an array through random appends, replacements and reopenings`, async () => {
-    const property = fc.asyncProperty(fc.array(stepArbitrary, { maxLength: 25 }), async (steps) => {
+    const property = fc.property(fc.array(stepArbitrary, { maxLength: 25 }), async (steps) => {
       await using harness = await createHarness();
       await compareWithModel(harness, steps);
     });

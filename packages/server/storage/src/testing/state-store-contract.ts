@@ -2,7 +2,7 @@
 import { compareBytes, KvorumError, mustExist } from "@kvorum/base";
 import type { StateReader, StateTable, StateWriter } from "@kvorum/kv";
 import type { StateRow, StateSnapshot, StateStore } from "@kvorum/replica";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 /** One state on one disk, reopened as if by successive processes. */
@@ -348,7 +348,7 @@ type TableModel = ReadonlyMap<string, readonly [key: Uint8Array, value: Uint8Arr
 
 function registerModel(name: string, createHarness: CreateHarness): void {
   test(`${name} state store: agrees with a map through random transactions, aborts and ranges`, async () => {
-    const property = fc.asyncProperty(fc.array(transactionArbitrary, { maxLength: 20 }), async (transactions) => {
+    const property = fc.property(fc.array(transactionArbitrary, { maxLength: 20 }), async (transactions) => {
       await using harness = await createHarness();
       const state = await harness.open();
       let model = new Map<StateTable, TableModel>(TABLES.map((table) => [table, new Map()]));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { createVirtualTimers } from "../testing/virtual-timers.ts";
 import { DelayQueue } from "./delay-queue.ts";
@@ -6,8 +6,8 @@ import { DELIVERIES_PER_ITERATION_MAX, HELD_BYTES_MAX } from "./limits.ts";
 
 const LOOP = { timerLateMs: 0.3, iterationMs: 0.01 };
 
-test("hold: messages are delivered by due time, and in insertion order on a tie", () => {
-  fc.assert(
+test("hold: messages are delivered by due time, and in insertion order on a tie", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: -5, max: 40 }), { maxLength: 300 }), (delays) => {
       const timers = createVirtualTimers(LOOP);
       const queue = new DelayQueue(timers);

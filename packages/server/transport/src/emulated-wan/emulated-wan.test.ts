@@ -1,6 +1,6 @@
 import { type DatacenterId, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { createTopology, type Topology } from "@kvorum/wan";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { monotonicNowMs } from "../monotonic-clock.ts";
 import { createVirtualTimers, type VirtualTimers } from "../testing/virtual-timers.ts";
@@ -149,7 +149,7 @@ test("receive: one sender's slow link does not delay other senders", () => {
   expect(frankfurt.afterMsOf("slow")).toBeCloseTo(500, 0);
 });
 
-test("receive: frames of one sender stay in order under any link conditions", () => {
+test("receive: frames of one sender stay in order under any link conditions", async () => {
   const restless = createTopology(
     { ...TOPOLOGY, profile: { jitterMs: 5, spikeProbability: 0.1, lossPercent: 5, streamWindowBytes: 20_000 } },
     { source: "test" },
@@ -158,7 +158,7 @@ test("receive: frames of one sender stay in order under any link conditions", ()
     pauseMs: fc.integer({ min: 0, max: 40 }),
     rttMs: fc.option(fc.integer({ min: 0, max: 300 })),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(stepArbitrary, { maxLength: 40 }), (steps) => {
       const frankfurt = new Frankfurt(restless);
       for (const [i, { pauseMs, rttMs }] of steps.entries()) {

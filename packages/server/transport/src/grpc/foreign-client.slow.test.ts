@@ -177,7 +177,7 @@ test("foreign client: ranges without a limit fit gRPC's default message limit, a
     return ((await call(kv, "SnapshotRead", { database, ranges })) as { readonly ranges: readonly Page[] }).ranges;
   };
   const listed: Buffer[] = [];
-  for (let more = true; more; ) {
+  for (let more = true; more;) {
     const [page] = await read([Buffer.concat([...listed.slice(-1), Buffer.of(0)])]);
     listed.push(...(page?.entries ?? []).map(({ key }) => key));
     more = page?.more === true;

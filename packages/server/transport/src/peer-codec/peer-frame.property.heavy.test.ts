@@ -14,7 +14,7 @@ import { createVersionstamp, singleKeyRange } from "@kvorum/keyspace";
 import type { Operation, Outcome } from "@kvorum/kv";
 import { createEntry, type RaftMessage } from "@kvorum/raft";
 import type { ForwardLaneMessage, PeerLane, PeerMessage, RaftLaneMessage, ShipLaneMessage } from "@kvorum/replica";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodePeerFrame, PeerFrameWriter } from "./peer-frame.ts";
 
@@ -269,16 +269,16 @@ function encode(messages: readonly PeerMessage[]): Uint8Array {
 for (const lane of ["raft", "ship", "forward"] as const) {
   const frame = fc.array(LANES[lane], { minLength: 1, maxLength: 8 });
 
-  test(`peer codec: the messages of a ${lane} frame are read back as they were written`, () => {
-    fc.assert(
+  test(`peer codec: the messages of a ${lane} frame are read back as they were written`, async () => {
+    await fc.assert(
       fc.property(frame, (messages) => {
         expect(decodePeerFrame(lane, Buffer.from(encode(messages)), ENDS)).toEqual(messages);
       }),
     );
   });
 
-  test(`peer codec: a ${lane} frame that was cut inside a message is refused`, () => {
-    fc.assert(
+  test(`peer codec: a ${lane} frame that was cut inside a message is refused`, async () => {
+    await fc.assert(
       fc.property(frame, fc.nat(), (messages, position) => {
         const count = position % messages.length;
         // The first byte is the frame's version.
@@ -293,8 +293,8 @@ for (const lane of ["raft", "ship", "forward"] as const) {
     );
   });
 
-  test(`peer codec: a ${lane} frame that was cut between two messages has exactly those before the cut`, () => {
-    fc.assert(
+  test(`peer codec: a ${lane} frame that was cut between two messages has exactly those before the cut`, async () => {
+    await fc.assert(
       fc.property(frame, fc.nat(), (messages, position) => {
         const prefix = messages.slice(0, position % messages.length);
         const cut = encode(messages).slice(0, Math.max(1, encode(prefix).length));
@@ -304,9 +304,9 @@ for (const lane of ["raft", "ship", "forward"] as const) {
   });
 
   // Only entries have a checksum, so a changed byte may also make another valid message.
-  test(`peer codec: a ${lane} frame with a changed byte is either decoded or refused as malformed`, () => {
+  test(`peer codec: a ${lane} frame with a changed byte is either decoded or refused as malformed`, async () => {
     let refusals = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(frame, fc.nat(), fc.integer({ min: 1, max: 255 }), (messages, position, flipped) => {
         const whole = encode(messages);
         const changed = whole.map((byte, i) => (i === position % whole.length ? byte ^ flipped : byte));
@@ -323,14 +323,14 @@ for (const lane of ["raft", "ship", "forward"] as const) {
   });
 }
 
-test("peer codec: a Raft message keeps the timestamp and the echo of version 6", () => {
+test("peer codec: a Raft message keeps the timestamp and the echo of version 6", async () => {
   const commits = fc.record({ firstIndex: index, commitAtMs: instants, commitIndex: index, asOfMs: instant });
   const age = fc.record({ echoMs: instant, completeAgeMs: fc.integer({ min: -100 }) });
   const stamped = fc.record(
     { kind: fc.constant("raft" as const), epoch, message: raftMessage, commits, askedAtMs: instant, age },
     { requiredKeys: ["kind", "epoch", "message"] },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(stamped, { minLength: 1, maxLength: 4 }), (messages) => {
       expect(decodePeerFrame("raft", Buffer.from(encode(messages)), ENDS)).toEqual(messages);
     }),
@@ -339,9 +339,9 @@ test("peer codec: a Raft message keeps the timestamp and the echo of version 6",
 
 // Round trips cannot show that another release reads the same bytes. If the arbitraries or fast-check change, take the new digests
 // in a commit that leaves the codec alone.
-test("peer codec: messages have the bytes that release 0.5.0 writes", () => {
-  const digests = Object.values(LANES).map((lane) =>
-    hash("sha1", encode(fc.sample(lane, { seed: 1, numRuns: 1_000 }))),
+test("peer codec: messages have the bytes that release 0.5.0 writes", async () => {
+  const digests = await Array.fromAsync(Object.values(LANES), async (lane) =>
+    hash("sha1", encode(await fc.sample(lane, { seed: 1, numRuns: 1_000 }))),
   );
   expect(digests).toEqual([
     "eb099fa2007dbd8b16bce7bf887741536922e941",
@@ -350,10 +350,10 @@ test("peer codec: messages have the bytes that release 0.5.0 writes", () => {
   ]);
 });
 
-test("peer codec: an entry corrupted in transit fails its checksum", () => {
-  const [message] = fc.sample(
+test("peer codec: an entry corrupted in transit fails its checksum", async () => {
+  const [message] = await fc.sample(
     entry.map((one) => ({ kind: "ship_entries", subscription: 1, entries: [one] }) as const),
-    1,
+    { numRuns: 1 },
   );
   const rest = {
     commitAtMs: [],

@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { EventHeap } from "./event-heap.ts";
 
-test("event heap: pops events by time, and in scheduling order on a tie", () => {
-  fc.assert(
+test("event heap: pops events by time, and in scheduling order on a tie", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 5 })), (instants) => {
       const heap = new EventHeap();
       for (const [sequence, atMs] of instants.entries()) {
@@ -17,8 +17,8 @@ test("event heap: pops events by time, and in scheduling order on a tie", () => 
   );
 });
 
-test("event heap: pops and pushes may be mixed", () => {
-  fc.assert(
+test("event heap: pops and pushes may be mixed", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.option(fc.integer({ min: 0, max: 9 }))), (steps) => {
       const heap = new EventHeap();
       const model: number[] = [];

@@ -13,8 +13,7 @@ import type { BenchOptions } from "../start-cluster.ts";
 const GO_MODULE = fileURLToPath(new URL("../../etcd-go-client/", import.meta.url));
 
 export type GoClient =
-  | { readonly status: "built"; readonly program: string }
-  | { readonly status: "skipped"; readonly reason: string };
+  { readonly status: "built"; readonly program: string } | { readonly status: "skipped"; readonly reason: string };
 
 /**
  * Go downloads the modules of go.sum at the first build.

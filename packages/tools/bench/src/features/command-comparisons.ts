@@ -2,7 +2,6 @@
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { rm, symlink, writeFile } from "node:fs/promises";
-import { isBuiltin } from "node:module";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { KvorumError } from "@kvorum/base";
@@ -14,7 +13,6 @@ import { DENO_RUN, NO_DENO, NO_REFERENCE, type Systems } from "./systems.ts";
 const PACKAGE_ENTRY = new URL("../../../../kvorum/dist/index.js", import.meta.url);
 
 const CLUSTER_LINK = "./cluster";
-const NO_SQLITE = "SQLite's copy needs node:sqlite (Node 22.13 or later)";
 
 /** Paths are relative to the directory of the side. */
 interface Command {
@@ -120,7 +118,7 @@ export function commandComparisons(systems: Systems, cliProgram: string): readon
     },
     {
       interfaces: [system("command", "kvorum")],
-      peer: system("SQLite's copy", "peer", deno === null ? NO_DENO : !isBuiltin("node:sqlite") && NO_SQLITE),
+      peer: system("SQLite's copy", "peer", deno === null && NO_DENO),
       features: bulkFeatures("backup", "restore"),
     },
   ];

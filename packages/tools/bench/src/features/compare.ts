@@ -77,7 +77,7 @@ export async function compare<Task>(comparison: Comparison<Task>, options: Compa
     sides.set(system, side);
     for (const task of warmup) {
       await side.prepare(task);
-      for (let done = 0; done < planOf(options).warmupOperations; ) {
+      for (let done = 0; done < planOf(options).warmupOperations;) {
         done += await side.run(task);
       }
     }

@@ -99,7 +99,7 @@ async function openWatches(table: string, watchers: number): Promise<Step> {
   await Promise.all(readers.map((reader) => reader.read()));
   let written = 0;
   const receive = async (reader: (typeof readers)[number]): Promise<void> => {
-    for (let seen: number | null = null; seen !== written; ) {
+    for (let seen: number | null = null; seen !== written;) {
       const { value: entries = fail("a watch has ended") } = await reader.read();
       seen = entries[0].value;
     }

@@ -54,7 +54,7 @@ export function startReferenceServer({ directory, protocol }: ReferenceOptions):
     protocol === "http2"
       ? createServer(HTTP2_OPTIONS)
           .on("session", (session) => session.setLocalWindowSize(SESSION_WINDOW_BYTES))
-          .on("stream", (stream, headers) => void answer(stream, headers, { calls, watch }))
+          .on("stream", (stream: ServerHttp2Stream, headers) => void answer(stream, headers, { calls, watch }))
       : createHttp1Server((request, response) => void answerHttp1(request, response, calls));
   return new Promise((resolve, reject) => {
     server.once("error", reject);

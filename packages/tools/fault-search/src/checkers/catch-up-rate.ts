@@ -59,7 +59,7 @@ export async function checkCatchUpRate({
   });
   const sourcesOf = (): readonly (DatacenterId | null)[] => behind.map(({ status }) => status.shipSource);
   const healedAtMs = timeline.nowMs;
-  for (let changedAtMs = healedAtMs; timeline.nowMs < changedAtMs + CATCH_UP.settledMs; ) {
+  for (let changedAtMs = healedAtMs; timeline.nowMs < changedAtMs + CATCH_UP.settledMs;) {
     const earlier = sourcesOf();
     await writeFor(everyMs, everyMs);
     // A connection between the voters that is still waiting for a retransmission can cause an election.

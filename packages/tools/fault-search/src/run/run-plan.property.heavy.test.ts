@@ -1,6 +1,6 @@
 // Every seed's plan stays within the bounds that the simulator relies on.
 import { datacentersOf, votersOf, WanModel } from "@kvorum/wan";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { placesOf } from "../faults/timed-fault.ts";
 import { DATACENTERS_MAX, REGIONS_MAX } from "../limits.ts";
@@ -10,8 +10,8 @@ import { drawRunPlan } from "./run-plan.ts";
 const SAFETY_MS = 120_000;
 const seeds = fc.integer({ min: 0, max: Number.MAX_SAFE_INTEGER });
 
-test("run plan: equal seeds draw equal plans", () => {
-  fc.assert(
+test("run plan: equal seeds draw equal plans", async () => {
+  await fc.assert(
     fc.property(seeds, (seed) => {
       expect(drawRunPlan({ seed, safetyMs: SAFETY_MS })).toEqual(drawRunPlan({ seed, safetyMs: SAFETY_MS }));
     }),
@@ -19,8 +19,8 @@ test("run plan: equal seeds draw equal plans", () => {
   );
 });
 
-test("run plan: topologies stay within the limits and have a latency for every link", () => {
-  fc.assert(
+test("run plan: topologies stay within the limits and have a latency for every link", async () => {
+  await fc.assert(
     fc.property(seeds, (seed) => {
       const { topology } = drawRunPlan({ seed, safetyMs: SAFETY_MS });
       expect(topology.regions.length).toBeLessThanOrEqual(REGIONS_MAX);
@@ -32,8 +32,8 @@ test("run plan: topologies stay within the limits and have a latency for every l
   );
 });
 
-test("run plan: faults begin in order and within the safety phase, and name places that exist", () => {
-  fc.assert(
+test("run plan: faults begin in order and within the safety phase, and name places that exist", async () => {
+  await fc.assert(
     fc.property(seeds, (seed) => {
       const { topology, faults, workloads } = drawRunPlan({ seed, safetyMs: SAFETY_MS });
       const places = new Set<string>([...topology.regions.map(({ region }) => region), ...datacentersOf(topology)]);
@@ -56,8 +56,8 @@ test("run plan: seeds differ in which kinds of faults they have", () => {
   expect(new Set(kinds).size).toBeGreaterThan(10);
 });
 
-test("regression: a plan round-trips through its file", () => {
-  fc.assert(
+test("regression: a plan round-trips through its file", async () => {
+  await fc.assert(
     fc.property(seeds, (seed) => {
       const regression = { found: "a sentence", judge: "session", plan: drawRunPlan({ seed, safetyMs: SAFETY_MS }) };
       expect(decodeRegression(encodeRegression(regression), "test.json")).toEqual(regression);

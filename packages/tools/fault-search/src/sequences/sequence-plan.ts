@@ -136,7 +136,7 @@ export function drawSequence(random: Prng): { readonly topology: Topology; reado
     (kind) => kind === "kill" || kind in PRECEDED_BY || random.float() < 0.6,
   );
   const steps: Step[] = [];
-  for (const length = random.integer(4, 10); steps.length < length; ) {
+  for (const length = random.integer(4, 10); steps.length < length;) {
     const kind = drawKind(random, kinds, steps);
     const ending = isCommand(kind)
       ? drawOne(random, ["awaited", "awaited", "awaited", "overlapping", "interrupted"] as const)

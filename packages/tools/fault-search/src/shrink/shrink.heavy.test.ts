@@ -3,7 +3,7 @@
 import { mustExist } from "@kvorum/base";
 import { minimalList } from "@kvorum/runtime";
 import { datacentersOf, findPreset } from "@kvorum/wan";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { SHRINK_RUNS_MAX } from "../limits.ts";
 import { drawRunPlan, type RunPlan } from "../run/run-plan.ts";
@@ -14,7 +14,7 @@ const shouldContinue = async (): Promise<boolean> => true;
 
 test("minimal list: exactly what is needed stays, in its order", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.uniqueArray(fc.integer(), { minLength: 1 }), fc.context(), async (items, context) => {
+    fc.property(fc.uniqueArray(fc.integer(), { minLength: 1 }), fc.context(), async (items, context) => {
       const needed = items.filter((_, i) => i % 3 === 1);
       context.log(`needed: ${needed.join()}`);
       const kept = await minimalList(items, async (part) => needed.every((item) => part.includes(item)));

@@ -71,7 +71,7 @@ class Shrinker {
   /** Tries each smaller plan in order; one that did not fail is retried only in the next round. */
   async #descend(smaller: (plan: RunPlan) => readonly RunPlan[]): Promise<void> {
     let candidates = smaller(this.plan);
-    for (let at = 0; at < candidates.length; ) {
+    for (let at = 0; at < candidates.length;) {
       const candidate = candidates[at];
       if (candidate !== undefined && (await this.#takeIfFailing(candidate))) {
         candidates = smaller(this.plan);

@@ -190,7 +190,7 @@ async function heal(session: Session, oracle: Oracle): Promise<void> {
 async function failOver(session: Session, oracle: Oracle, to: string, force: boolean): Promise<void> {
   oracle.healthySinceMs = Infinity;
   await session.inflict({ kind: "failover", to: parseRegion(to), force });
-  for (oracle.lastRead = null; oracle.lastRead === null; ) {
+  for (oracle.lastRead = null; oracle.lastRead === null;) {
     await session.pass(POLL_MS);
     await read(session, oracle, session.primary, "strong");
     if (oracle.lastRead === null) {
