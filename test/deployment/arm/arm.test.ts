@@ -21,7 +21,9 @@ beforeAll(() => {
   }
 });
 
-beforeEach(({ skip }) => skip(!isAvailable, "needs Linux x64 and: apt-get install qemu-user libstdc++6-arm64-cross libatomic1-arm64-cross"));
+beforeEach(({ skip }) =>
+  skip(!isAvailable, "needs Linux x64 and: apt-get install qemu-user libstdc++6-arm64-cross libatomic1-arm64-cross"),
+);
 
 afterAll(() => project?.[Symbol.dispose]());
 
