@@ -116,7 +116,7 @@ export function formatOverview(program: Command, { isTty }: TextSink): string {
       lines.push(...wrapped.split("\n").map((line) => `  ${line}`));
     }
   }
-  return `${lines.join("\n")}\n\nkvorum help --all describes every command in full.\n`;
+  return `${lines.join("\n")}\n\nkvorum help --all lists every command with its description.\n`;
 }
 
 function formatRow(name: string, description: string): string {
