@@ -1,12 +1,13 @@
 // Opens the path that a program passes to Deno.openKv.
 import { environment } from "@kvorum/runtime";
 import { type Kv, openKvWith } from "@kvorum/sdk";
+import { parseTarget } from "@kvorum/sdk/target";
 import { openFolderStore, openMemoryStore } from "./local-store.ts";
 import { openKv } from "./open-kv.ts";
 import { storeFolderOf } from "./store/store-path.ts";
 
 /**
- * As in Deno, DENO_KV_PATH_PREFIX precedes the given path and that of DENO_KV_DEFAULT_PATH. Before a URL, it would name a new local store.
+ * As in Deno, DENO_KV_PATH_PREFIX precedes the given path and that of DENO_KV_DEFAULT_PATH. Before a URL or an address, it would name a new local store.
  * @param given default: KVORUM_KV_PATH, else DENO_KV_DEFAULT_PATH, else .kvorum/kv
  * @throws KvorumError data_mismatch — the file holds something else, such as Deno's SQLite database
  */
@@ -15,9 +16,10 @@ export async function openDenoPath(given: string | undefined): Promise<Kv> {
   if (!path) {
     return await openKv();
   }
+  const isPath = !path.includes("://") && parseTarget(path, {}).kind !== "cluster";
   return await openKvWith(
     (store) => (store.kind === "memory" ? openMemoryStore() : openFolderStore(storeFolderOf(store.directory))),
-    path.includes("://") ? path : `${environment.DENO_KV_PATH_PREFIX ?? ""}${path}`,
+    isPath ? `${environment.DENO_KV_PATH_PREFIX ?? ""}${path}` : path,
     {},
   );
 }
