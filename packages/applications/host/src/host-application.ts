@@ -57,6 +57,7 @@ function replaceRandom(findRandom: () => ApplicationRandom | undefined, ended: A
   for (const target of [crypto, nodeCrypto]) {
     intercept(target, "randomUUID", (random) => uuidFrom(random.streamFor("uuid")));
   }
+  intercept(nodeCrypto, "randomUUIDv7", (random) => uuidV7From(random.streamFor("uuid")));
   // The real functions validate the arguments and allocate the result.
   intercept(crypto, "getRandomValues", (random, { real }) => overwrite(real(), random.streamFor("bytes")));
   intercept(nodeCrypto, "randomBytes", (random, { real }) => overwrite(real(), random.streamFor("bytes")));
@@ -72,6 +73,12 @@ function overwrite(view: unknown, prng: Prng): unknown {
     bytes.set(bytes.map(() => Math.floor(prng.float() * 256)));
   }
   return view;
+}
+
+/** It begins with the time of `Date`, which is the caller's. */
+function uuidV7From(prng: Prng): string {
+  const time = Date.now().toString(16).padStart(12, "0");
+  return `${time.slice(0, 8)}-${time.slice(8)}-7${uuidFrom(prng).slice("xxxxxxxx-xxxx-4".length)}`;
 }
 
 function uuidFrom(prng: Prng): string {

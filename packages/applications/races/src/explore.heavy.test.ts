@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { randomInt, randomUUID } from "node:crypto";
+import { randomInt, randomUUID, randomUUIDv7 } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import type { Kv } from "@kvorum/sdk";
 import { expect, test } from "vitest";
@@ -108,7 +108,10 @@ test("explore: clocks and random values are per actor and the same in every run,
   const draw = async (kv: Kv): Promise<void> => {
     await kv.set([Date.now()], 1);
     const bytes = crypto.getRandomValues(new Uint8Array(4));
-    const ids = [crypto.randomUUID(), randomUUID(), randomInt(2 ** 40), bytes];
+    const sortable = randomUUIDv7();
+    expect(sortable).toMatch(/^[\da-f]{8}-[\da-f]{4}-7[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/);
+    expect(Number(`0x${sortable.replace("-", "").slice(0, 12)}`)).toBe(Date.now());
+    const ids = [crypto.randomUUID(), randomUUID(), sortable, randomInt(2 ** 40), bytes];
     seen.add([new Date().toJSON(), performance.now(), Math.random(), ids].join());
   };
   await explore((world) => world.together({ ada: draw, bob: draw }));
