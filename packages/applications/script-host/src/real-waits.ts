@@ -6,7 +6,7 @@
 import { formatDuration } from "@kvorum/base";
 import type { ClusterClock } from "@kvorum/cluster";
 import type { RealWork, RealWorkTracker } from "@kvorum/host";
-import { realTime } from "@kvorum/runtime";
+import { nextIteration, realTime } from "@kvorum/runtime";
 import { outsideScript, scriptContext } from "./context.ts";
 import { capturePlace } from "./describe-exception.ts";
 import { REAL_WAIT_MS_MAX } from "./limits.ts";
@@ -155,7 +155,7 @@ export class RealWaits implements RealWorkTracker {
       }
       if (this.#steps.length === 0 && "deno" in process.versions) {
         // The code after such an import() may import another module.
-        await new Promise((resolve) => realTime.setImmediate(resolve));
+        await nextIteration();
         if (this.#modules.hasRequested) {
           this.#steps.push({ deliver: () => {} });
         }

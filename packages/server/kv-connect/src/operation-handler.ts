@@ -1,8 +1,9 @@
 // Submits data-path operations to the gateway. It counts them, rejects them during shutdown, and retries commits whose
 // response was lost, which only this node can do safely.
-import { setTimeout as delay } from "node:timers/promises";
+
 import { isTransient } from "@kvorum/base";
 import type { AtomicWrite, ClientContext, Gateway, Operation, Outcome, TraceContext } from "@kvorum/kv";
+import { delay } from "@kvorum/runtime";
 import { CommitIds } from "./commit-ids.ts";
 import { COMMIT_MS_MAX, RETRY_PAUSE_MS } from "./limits.ts";
 

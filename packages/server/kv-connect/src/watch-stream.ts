@@ -1,6 +1,6 @@
 // Streams the initial state of the watched keys and each change, until the client disconnects or the node stops. It
 // long-polls the local replica with a bookmark, so frames are monotonic whichever replica answers.
-import { setTimeout as delay } from "node:timers/promises";
+
 import {
   bookmarkOf,
   type Consistency,
@@ -10,6 +10,7 @@ import {
   TIMEOUT_MS_DEFAULT,
   type WatchOperation,
 } from "@kvorum/kv";
+import { delay } from "@kvorum/runtime";
 import type { ClientAudit } from "./client-audit.ts";
 import { type ClientLink, departure } from "./client-link.ts";
 import type { TaggedClient } from "./client-tags.ts";

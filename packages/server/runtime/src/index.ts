@@ -5,3 +5,4 @@ export { LinkedAbortController } from "./linked-abort-controller.ts";
 export { minimalList } from "./minimal-list.ts";
 export { realTime } from "./real-time.ts";
 export { findCoarseTimerTickMs } from "./timer-resolution.ts";
+export { delay, nextIteration } from "./waits.ts";

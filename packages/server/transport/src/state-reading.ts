@@ -1,5 +1,5 @@
 // Streams a replica's state for backup, in checksummed chunks from one snapshot, while the replica keeps running.
-import { setImmediate as nextIteration } from "node:timers/promises";
+
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { createStateMachine } from "@kvorum/kv";
 import type { StateChunk, StatePosition } from "@kvorum/protocol";
@@ -13,7 +13,7 @@ import {
   type StateSnapshot,
   type StateStore,
 } from "@kvorum/replica";
-import { realTime } from "@kvorum/runtime";
+import { nextIteration, realTime } from "@kvorum/runtime";
 import { BACKUPS_MAX } from "./limits.ts";
 
 /** The snapshots of each state's backups. */

@@ -1,6 +1,7 @@
 // Removes containers and networks by label, regardless of their owner and state.
-import { setTimeout as delay } from "node:timers/promises";
+
 import { KvorumError } from "@kvorum/base";
+import { delay } from "@kvorum/runtime";
 import { getContainerRuntimeClient } from "testcontainers";
 import { REMOVE_ATTEMPTS, REMOVE_PAUSE_MS } from "./limits.ts";
 import { hasEnded } from "./owner.ts";

@@ -1,8 +1,9 @@
 // One datacenter of a container cluster: its container, addresses and controls.
-import { setTimeout as delay } from "node:timers/promises";
+
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import { type DatacenterRecord, EMPTY_DATA, withAdmin } from "@kvorum/launchers";
 import type { AdminConnection, NodeStatus } from "@kvorum/protocol";
+import { delay } from "@kvorum/runtime";
 import { getContainerRuntimeClient, type StartedNetwork, type StartedTestContainer } from "testcontainers";
 import {
   CONTAINER_START_TIMEOUT_MS,
@@ -126,7 +127,8 @@ export class StartedDatacenter {
   async #untilItAnswers(): Promise<void> {
     const giveUp = AbortSignal.timeout(CONTAINER_START_TIMEOUT_MS);
     while ((await this.status()) === null) {
-      await delay(POLL_INTERVAL_MS, undefined, { signal: giveUp });
+      giveUp.throwIfAborted();
+      await delay(POLL_INTERVAL_MS);
     }
   }
 

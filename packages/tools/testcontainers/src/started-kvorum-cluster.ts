@@ -1,12 +1,12 @@
 // A running container cluster: opens clients, reports status, and injects faults.
 import { rm } from "node:fs/promises";
-import { setTimeout as delay } from "node:timers/promises";
 import type { Region } from "@kvorum/base";
 import { type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
 import { FaultCalls, requirePlace } from "@kvorum/cluster";
 import { type ClusterRecord, LiveCluster, readWanSettings } from "@kvorum/launchers";
 import type { NodeStatus } from "@kvorum/protocol";
 import { findLeader } from "@kvorum/replica";
+import { delay } from "@kvorum/runtime";
 import { type Kv, type OpenKvOptions, openKv } from "@kvorum/sdk";
 import { createLatencyMatrix, datacentersOf, type LinkChange, resolveClientRegion } from "@kvorum/wan";
 import type { StartedNetwork } from "testcontainers";

@@ -5,7 +5,7 @@
 // so a worker that has not answered every message gets some more time.
 import { AsyncLocalStorage } from "node:async_hooks";
 import process from "node:process";
-import { realTime } from "@kvorum/runtime";
+import { nextIteration, realTime } from "@kvorum/runtime";
 import { WORKER_ANSWER_MS_MAX, WORKER_BUSY_CPU_SHARE, WORKER_QUIET_MS, WORKER_WAIT_MS_MAX } from "../limits.ts";
 import type { RealWork, RealWorkTracker } from "../real-work-tracker.ts";
 import type { Pong } from "./probe.ts";
@@ -129,7 +129,7 @@ export class WorkerWatch {
     const { futileWaits } = this.#worker;
     for (;;) {
       // The application first finishes its tick, in which it may post more messages or terminate the worker.
-      await new Promise((resolve) => realTime.setImmediate(resolve));
+      await nextIteration();
       const changes = this.#changes;
       const isOver = (): boolean => this.#wait !== wait || this.#state === "ended" || this.#events.length > 0;
       if (realTime.nowMs() >= this.#giveUpAtMs && this.#state !== "ended") {

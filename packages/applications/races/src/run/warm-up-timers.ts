@@ -1,7 +1,7 @@
 // The timers of a request that warms the application up. They run on real time, and would otherwise fire during some later run.
 
 import { type ApplicationClock, ApplicationTimers } from "@kvorum/host";
-import { realTime } from "@kvorum/runtime";
+import { nextIteration, realTime } from "@kvorum/runtime";
 import { LATE_TIMER_DELAY_MS_MAX, LATE_TIMERS_MAX } from "../limits.ts";
 
 let current: ApplicationClock["timers"] | undefined;
@@ -23,11 +23,11 @@ export async function withTimersFlushed(work: () => Promise<unknown>): Promise<v
     };
   });
   const flush = async (): Promise<void> => {
-    await new Promise((resolve) => realTime.setImmediate(resolve));
+    await nextIteration();
     for (const callback of [...pending]) {
       callback();
     }
-    await new Promise((resolve) => realTime.setImmediate(resolve));
+    await nextIteration();
   };
   const own: ApplicationClock["timers"] = {
     start: (kind, callback, delayMs) =>

@@ -1,6 +1,6 @@
 // A Node worker does not hold a store itself. Its helper process does, and the worker is a client of that process (ADR 27).
 import { KvorumError } from "@kvorum/base";
-import { realTime } from "@kvorum/runtime";
+import { nextIteration, realTime } from "@kvorum/runtime";
 import { mainProcess } from "@kvorum/storage";
 import type { StoreIdentity } from "../store/store-identity.ts";
 import type { HelperCall, HoldAnswer } from "./helper-calls.ts";
@@ -98,7 +98,7 @@ export class HelperHold {
       if (answer.isLocked) {
         onOpening();
       }
-      await new Promise((resolve) => realTime.setImmediate(resolve));
+      await nextIteration();
     }
   }
 }

@@ -1,7 +1,7 @@
 // Reads a whole state in small steps. Reading a row verifies its checksum, so this finds corruption that no client has hit yet.
 import { join } from "node:path";
 import { isStateCorrupt, type StateRow } from "@kvorum/replica";
-import { realTime } from "@kvorum/runtime";
+import { nextIteration } from "@kvorum/runtime";
 import { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { volumeOf } from "../disk/volume.ts";
 import { SCAN_STEP_BYTES } from "../limits.ts";
@@ -22,7 +22,7 @@ export async function forAllRows(readRows: ReadRows, visit?: (rows: readonly Sta
     if (after === null) {
       return;
     }
-    await new Promise<void>((resolve) => realTime.setImmediate(resolve));
+    await nextIteration();
   }
 }
 

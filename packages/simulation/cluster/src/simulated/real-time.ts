@@ -1,8 +1,7 @@
 // Real time for a simulated cluster, for demonstrations: a 200 ms delay takes 200 ms.
 
-import { setTimeout as delay } from "node:timers/promises";
 import { createInstantMs } from "@kvorum/base";
-import { realTime } from "@kvorum/runtime";
+import { delay, realTime } from "@kvorum/runtime";
 import { createWallClock } from "@kvorum/transport";
 import type { ClusterTime } from "./cluster-time.ts";
 import { LOOK_INTERVAL_MS } from "./limits.ts";

@@ -1,10 +1,10 @@
 // Keeps the errors that a cluster's close causes from being reported as unhandled rejections. Code that awaits a call still gets its
 // error. Handling a call's own promise would not do: the rejection that is reported is that of the application's function.
 import process from "node:process";
-import { setImmediate as nextIteration } from "node:timers/promises";
 import { runInThisContext } from "node:vm";
 import { KvorumError } from "@kvorum/base";
 import { interceptCalls } from "@kvorum/host";
+import { nextIteration } from "@kvorum/runtime";
 import { BadResource } from "@kvorum/sdk";
 
 const EXPECTED = new WeakSet<object>();

@@ -1,7 +1,8 @@
 // Jumps over idle time. While the test only waits and the cluster is idle, the simulation stands still and the clock jumps from timer
 // to timer, until one of them touches the cluster or an expiry or message is near (docs/internals/simulate.md#jumps-over-idle-time).
-import { setImmediate as nextIteration } from "node:timers/promises";
+
 import { addMs } from "@kvorum/base";
+import { nextIteration } from "@kvorum/runtime";
 import { EVENTS_PER_YIELD_MAX } from "../simulated/limits.ts";
 import type { SimCluster } from "../simulated/sim-cluster.ts";
 import { reactions, type VirtualTime } from "../simulated/virtual-time.ts";
