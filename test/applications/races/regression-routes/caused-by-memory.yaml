@@ -23,7 +23,20 @@ source: |
     let [commits, ids, pool, settings] = [0, 0];
     const [visits, pending] = [new Map(), new Set()];
     const words = ["apple", "brick", "cloud", "dance", "eagle"];
-    const draw = () => words.sort(() => Math.random() - 0.5)[0];
+    // A shuffle by sorting. The case depends on the order of the comparisons, which differs between versions of V8.
+    const isBefore = () => Math.random() < 0.5;
+    function draw() {
+      const isDescending = isBefore();
+      let sorted = 2;
+      while (sorted < words.length && isBefore() === isDescending) sorted++;
+      if (isDescending) words.unshift(...words.splice(0, sorted).reverse());
+      for (; sorted < words.length; sorted++) {
+        let [low, high] = [0, sorted];
+        while (low < high) isBefore() ? (high = (low + high) >> 1) : (low = ((low + high) >> 1) + 1);
+        words.splice(low, 0, ...words.splice(sorted, 1));
+      }
+      return words[0];
+    }
     const track = (work) => pending.add(work.catch(() => {}));
     const context = { waitUntil: track };
     async function update(job) {
