@@ -17,7 +17,7 @@ import { APPLICATIONS, type Application, SHOP } from "./applications.ts";
 
 const BROWSER = process.env.KVORUM_BROWSER ?? "/usr/bin/chromium";
 /** Fixes the versions of indirect dependencies. */
-const PUBLISHED_BEFORE = "2026-12-27T00:00:00Z";
+const PUBLISHED_BEFORE = "2027-01-08T00:00:00Z";
 const PATHS = ["/loop", "/stream", "/clean"];
 /** A framework compiles a route at its first request. */
 const START = { timeout: 30_000, interval: 200 };

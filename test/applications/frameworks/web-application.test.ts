@@ -18,7 +18,7 @@ import { UNTIL_READY, WebServer } from "../../support/web-server.ts";
 import { WEB_PROJECTS, type WebProject } from "./web-projects.ts";
 
 /** `--before` fixes the versions of indirect dependencies. */
-const NPM_FLAGS = ["--before=2026-12-27T00:00:00Z", "--prefer-offline", "--ignore-scripts"];
+const NPM_FLAGS = ["--before=2027-01-08T00:00:00Z", "--prefer-offline", "--ignore-scripts"];
 const NO_TELEMETRY = { NEXT_TELEMETRY_DISABLED: "1", NUXT_TELEMETRY_DISABLED: "1", DO_NOT_TRACK: "1" };
 const ENVIRONMENT = {
   ...environmentOfOthers(),
