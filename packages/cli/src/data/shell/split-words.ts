@@ -8,7 +8,7 @@ const CLOSING = "]})";
 const LITERAL = new RegExp(STRING_OR_REGEXP, "y");
 /** The beginnings of values that have a blank outside of any bracket. */
 const TYPE_NAME =
-  /new (?=[A-Z][\w.]+\()|(?:\w+\(\d+\)|KvU64 \[Deno\.KvU64\]|ArrayBuffer|DataView) (?=[[{])|Invalid (?=Date)|<ref \*\d+> /y;
+  /new (?=[A-Z][\w.]+\()|(?:\w+\(\d+\)|KvU64 \[Deno\.KvU64\]|Deno\.KvU64|ArrayBuffer|DataView) (?=[[{])|Invalid (?=Date)|<ref \*\d+> /y;
 /** Every argument of these commands is a key, a value, a versionstamp or the name of a step. */
 const COMMANDS_WITH_VALUES = ["set", "enqueue", "atomic"];
 

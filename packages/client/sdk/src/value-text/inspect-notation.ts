@@ -12,7 +12,7 @@ const TOKEN = new RegExp(
     `(?<literal>${STRING_OR_REGEXP})(?<colon>:)?`,
     String.raw`(?<abbreviation>\.\.\. \d+ more \w+|\[(?:Object|Array|Map|Set|\w+Array|Circular \*\d+)\]|<ref \*\d+>)`,
     String.raw`(?<date>(?:[+-]\d\d)?\d{4}-\d\d-\d\dT[\d:.]+Z|Invalid Date)`,
-    String.raw`KvU64 \[Deno\.KvU64\] \{\s*value: (?<u64>\d+n)\s*\}`,
+    String.raw`(?:KvU64 \[Deno\.KvU64\]|Deno\.KvU64) \{\s*value: (?<u64>\d+n)\s*\}`,
     String.raw`ArrayBuffer \{\s*\[Uint8Contents\]: <(?<hex>[\da-f ]*)>,\s*\[?byteLength\]?: \d+\s*\}`,
     String.raw`<(?<holes>\d{1,4}) empty items?>,?`,
     String.raw`\[(?<box>String|Number|Boolean|BigInt): `,

@@ -48,6 +48,7 @@ test.each<[string, unknown]>([
       ["b", new Uint8Array([2])],
     ]),
   ],
+  ["[Deno.KvU64 { value: 7n }, KvU64 [Deno.KvU64] { value: 8n }]", [new KvU64(7n), new KvU64(8n)]],
   ["[new Date('2026-01-31'), new Set([1]), new Deno.KvU64(7n)]", [new Date("2026-01-31"), new Set([1]), new KvU64(7n)]],
   [`[{ $bigint: '1' }, {"$bigint": '1'}, { '$bigint': '1' }]`, [1n, 1n, { $bigint: "1" }]],
   ['{"$map":[[1n,2]]}', new Map([[1n, 2]])],
