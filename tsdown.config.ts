@@ -86,7 +86,7 @@ const bundledGrpcForTracing: Rolldown.Plugin = {
   name: "bundled-grpc-for-tracing",
   transform: {
     filter: { id: /[\\/]otlp-grpc-exporter-base[\\/]/ },
-    handler: (code) => code.replaceAll('__require("@grpc/grpc-js")', 'require("@grpc/grpc-js")'),
+    handler: (code) => code.replaceAll('(/* @__PURE__ */ __require())("@grpc/grpc-js")', 'require("@grpc/grpc-js")'),
   },
 };
 

@@ -61,7 +61,7 @@ test.each([
   ["the node, as a dependency of a dependency", BUILT, "tdigest"],
   ["the node's protocol", BUILT, "@grpc/grpc-js"],
   ["tracing", BUILT, "@opentelemetry/sdk-trace"],
-  ["the node, without a licence file", BUILT, "@whatwg-node/disposablestack"],
+  ["the archiver, without a licence file", BUILT, "@aws-sdk/nested-clients"],
   ["the console", "kvorum/packages/tools/console/dist", "uplot"],
   ["the playground's worker", "kvorum/packages/tools/console/dist", "sorted-btree"],
 ])("dependencies: the tarball has the licence of a library in %s", (_, directory, library) => {
