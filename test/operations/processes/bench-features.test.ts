@@ -23,7 +23,7 @@ test("bench features: measures the selected rows, and names a missing peer", { t
   const { rows, skipped } = await workplace.json<BenchReport>("bench", "features", "--quick", "--only", only);
   expect(rows.filter(({ ratio }) => ratio !== null).map(({ name }) => name)).toEqual(ROWS);
   expect(rows.filter(({ ratio }) => ratio === null).map(({ name }) => name)).toEqual([WITHOUT_PEER]);
-  expect(skipped).toEqual(["BullMQ is not installed in the working directory (npm install bullmq)"]);
+  expect(skipped).toEqual(["BullMQ is not installed in the working directory (npm install bullmq ioredis)"]);
 });
 
 test.for([

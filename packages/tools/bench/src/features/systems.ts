@@ -31,7 +31,7 @@ export const DENO_RUN = ["run", "--unstable-kv", "--allow-all", "--no-lock", "--
 export const NO_DENO = "Deno is not installed here (npm install deno)";
 export const NO_REFERENCE = `${REFERENCE_PACKAGE} is not installed here (npm install @deno/kv)`;
 export const NO_ETCD = "etcd is not on the PATH (https://etcd.io/docs/latest/install)";
-const NO_BULLMQ = "BullMQ is not installed in the working directory (npm install bullmq)";
+const NO_BULLMQ = "BullMQ is not installed in the working directory (npm install bullmq ioredis)";
 const NO_REDIS = "neither valkey-server nor redis-server is on the PATH";
 
 type Stack = AsyncDisposableStack;
@@ -187,7 +187,10 @@ export async function pidsOf(record: ClusterRecord): Promise<readonly number[]> 
 
 function findBullMq(): string | null {
   try {
-    return createRequire(join(process.cwd(), "package.json")).resolve("bullmq");
+    const main = createRequire(join(process.cwd(), "package.json")).resolve("bullmq");
+    // An optional dependency, without which a worker retries until it is out of memory.
+    createRequire(main).resolve("ioredis");
+    return main;
   } catch {
     return null;
   }
