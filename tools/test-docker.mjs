@@ -15,7 +15,12 @@ if (missing !== null) {
   const skipped = files.map((name) => ({ name: `test/deployment/docker/${name}`, reason: missing }));
   process.stdout.write(`${formatSummary({ passed: 0, failed: [], skipped })}\n`);
 } else {
-  runTests(["vitest", "run", "--project", "docker", ...process.argv.slice(2)], { BASE_IMAGE: provideBaseImage() });
+  runTests(["vitest", "run", "--project", "docker", ...process.argv.slice(2)], {
+    BASE_IMAGE: provideBaseImage(),
+    // These tests need the engine on their own host. Inside a container, testcontainers would assume that it is outside,
+    // unless the bridge network has no gateway yet, as on an engine's first start.
+    TESTCONTAINERS_HOST_OVERRIDE: "localhost",
+  });
 }
 
 /** Why containers cannot be tested here; null when they can. */
