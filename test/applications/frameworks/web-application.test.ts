@@ -115,7 +115,13 @@ async function deploy(
     }
   }
   const { accepted, shipped } = await serveUntilTerminated(host, framework, target);
-  const inspected = await project.mustRun("node", "inspect.js", target || join(host.directory, ".kvorum", "kv"));
+  // An embedded store reports each lease that expires, and the output includes standard error.
+  const inspected = await project.mustRun(
+    "node",
+    "--no-warnings",
+    "inspect.js",
+    target || join(host.directory, ".kvorum", "kv"),
+  );
   const { orders, count, queued }: { orders: string[]; count: number; queued: string[] } = JSON.parse(inspected);
   expect(accepted.filter((id) => !orders.includes(id))).toEqual([]);
   expect(count).toBe(orders.length);
