@@ -1,4 +1,4 @@
-// A scenario of the project's own, in TypeScript that Node 22 can run.
+// A scenario of the project's own, in TypeScript.
 import { defineScenario, type Stage } from "kvorum/scenario";
 
 export const scenario = defineScenario({ name: "play", duration: "1s" }, async (stage: Stage) => {
