@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { type IncomingMessage, request } from "node:http";
+import { Agent, type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
 import type { Cluster } from "@kvorum/cluster";
 import { createSimCluster } from "@kvorum/sim-cluster";
@@ -193,6 +193,20 @@ test("console: a page learns that its console has exited, and its clock stops", 
   await ending[Symbol.asyncDispose]();
   expect((await until("time", ({ time }) => time.speed === 0)).time.atMs).toBeGreaterThan(0);
   expect((await until("disconnected")).connection).toBe("lost");
+});
+
+test("console: an exiting console accepts no command on a connection that is still open", async () => {
+  const ending = await startConsole({ cluster, port: null, onMessage: () => {} });
+  const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+  onTestFinished(() => agent.destroy());
+  const headers = { authorization: `Bearer ${new URL(ending.url).hash.slice(1)}` };
+  const [updates] = await once(request(new URL("/api/news", ending.url), { agent, headers }).end(), "response");
+  const closed = ending[Symbol.asyncDispose]();
+  await text(updates);
+  const command = request(new URL("/api/wishes", ending.url), { agent, headers, method: "POST" });
+  command.end(JSON.stringify({ kind: "act", act: { kind: "stop_run" } }));
+  await expect(once(command, "response")).rejects.toMatchObject({ code: expect.stringMatching(/^ECONN/) });
+  await closed;
 });
 
 test.for(["", "#old-token", "#%20"])(

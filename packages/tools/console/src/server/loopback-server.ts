@@ -9,7 +9,7 @@ import { CLOSE_MS_MAX, CONSOLE_PORT_DEFAULT } from "./limits.ts";
 
 const HOST = "127.0.0.1";
 
-/** Disposal waits up to CLOSE_MS_MAX for in-flight responses. */
+/** Disposal accepts no further request, and waits up to CLOSE_MS_MAX for in-flight responses. */
 export interface LoopbackServer extends AsyncDisposable {
   /** Without a path. */
   readonly url: string;
@@ -48,6 +48,8 @@ async function listen(server: Server, host: string, port: number): Promise<void>
 async function close(server: Server): Promise<void> {
   const closed = once(server, "close");
   server.close();
+  // Node keeps serving the connections that were not idle, and browsers reuse them.
+  server.removeAllListeners("request").on("request", ({ socket }) => socket.destroy());
   const timer = setTimeout(() => server.closeAllConnections(), CLOSE_MS_MAX);
   await closed;
   clearTimeout(timer);
