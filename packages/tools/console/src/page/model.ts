@@ -16,6 +16,7 @@ import type {
   Verification,
 } from "../protocol/update.ts";
 import type { TimedAction, UserAction } from "../protocol/user-action.ts";
+import { CONNECTION_TEXTS } from "./labels/failure-text.ts";
 
 /** An action and its outcome. */
 export interface ActionRecord extends TimedAction {
@@ -109,6 +110,7 @@ export class Model {
           break;
         case "disconnected":
           this.#connection.value = one.connection;
+          events.push(...endsOfInterrupted(this.records.value, this.#time.value?.atMs ?? 0));
           break;
         case "recording":
           this.#recording.value = one.acts;
@@ -143,6 +145,14 @@ export class Model {
       this.#events.value = [...this.#events.value, ...events];
     }
   }
+}
+
+/** The outcomes of the actions in flight cannot arrive without a connection. A new connection replaces the whole history. */
+function endsOfInterrupted(records: readonly ActionRecord[], atMs: number): readonly Event[] {
+  const outcome = { kind: "failed", code: "lost", message: CONNECTION_TEXTS.lost } as const;
+  return records
+    .filter(({ ended }) => ended === null)
+    .map((record) => ({ kind: "ended", id: record.id, atMs, tookMs: atMs - record.atMs, outcome }));
 }
 
 function recordsFrom(events: readonly Event[]): readonly ActionRecord[] {
