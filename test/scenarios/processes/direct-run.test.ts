@@ -11,6 +11,7 @@ const DEFINITION = 'defineScenario({ name: "gate", warmup: "0s", duration: "1s" 
 const FILES = {
   "gate.ts": `${IMPORT}\nexport const scenario = ${DEFINITION};`,
   "listed.mjs": `${IMPORT}\nconst gate = ${DEFINITION};\nexport { gate as scenario };`,
+  "registered.mjs": `import "kvorum/register";\n${IMPORT}\nexport const scenario = ${DEFINITION};`,
   "importer.mjs": 'import { scenario } from "./gate.ts"; console.log(scenario.scenario.name);',
   "tool.mjs": `${IMPORT}\nconst scenario = ${DEFINITION};\nconsole.log(scenario.scenario.name);`,
   "package.json": '{ "type": "module" }',
@@ -25,7 +26,7 @@ test("a script exits with 2 and says how to run it if it is the entry point, and
     writeFileSync(join(directory, name), text);
   }
   const node = (file: string) => runProcess([process.execPath, file], { cwd: directory });
-  for (const file of ["gate.ts", "listed.mjs"]) {
+  for (const file of ["gate.ts", "listed.mjs", "registered.mjs"]) {
     const stderr = expect.stringContaining(`npx kvorum run ${file}\n`);
     expect(await node(file)).toMatchObject({ exitCode: 2, stdout: "", stderr });
   }
