@@ -7,6 +7,7 @@ import { dirname, join } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { OWNER_ONLY_MODE, writeFailure } from "@kvorum/runtime/files";
 import { syncDirectory } from "@kvorum/runtime/platform";
+import { providePrivateDirectory } from "@kvorum/storage";
 import type { ObjectStore } from "./object-store.ts";
 
 export function openDirectoryStore(directory: string): ObjectStore {
@@ -18,7 +19,7 @@ export function openDirectoryStore(directory: string): ObjectStore {
       readFile(join(directory, name)).catch((error: NodeJS.ErrnoException) =>
         error.code === "ENOENT" ? null : Promise.reject(error),
       ),
-    create: (name, bytes) => createFile(join(directory, name), bytes),
+    create: (name, bytes) => createFile(directory, name, bytes),
     async remove(name) {
       await rm(join(directory, name), { force: true });
       if (name.includes("/bases/")) {
@@ -56,20 +57,29 @@ async function followLink(path: string): Promise<Stats> {
 }
 
 /** Two archivers may both find a name free. They then write the same entries, so either file will do. */
-async function createFile(path: string, bytes: Uint8Array): Promise<void> {
+async function createFile(directory: string, name: string, bytes: Uint8Array): Promise<void> {
+  const path = join(directory, name);
   if (existsSync(path)) {
     return;
   }
   const draft = `${path}.${randomUUID()}.new`;
   try {
-    const firstCreated = await mkdir(dirname(path), { recursive: true });
+    const created = missingEntriesOf(path);
+    providePrivateDirectory(directory);
+    await mkdir(dirname(path), { recursive: true });
     await writeFile(draft, bytes, { flush: true, mode: OWNER_ONLY_MODE });
     await rename(draft, path);
-    for (let entry = path; entry.length >= (firstCreated ?? path).length; entry = dirname(entry)) {
+    for (const entry of created) {
       await syncDirectory(dirname(entry));
     }
   } catch (error) {
     await rm(draft, { force: true }).catch(() => undefined);
     throw writeFailure(path, error);
   }
+}
+
+/** The path and its missing parents. Each is durable only once its own parent is flushed. */
+function missingEntriesOf(path: string): readonly string[] {
+  const parent = dirname(path);
+  return parent === path || existsSync(parent) ? [path] : [path, ...missingEntriesOf(parent)];
 }
