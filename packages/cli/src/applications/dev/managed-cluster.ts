@@ -1,11 +1,9 @@
 // The cluster that `kvorum dev` starts when none is named. Its data stays for the next run.
 
-import { existsSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import {
   type ClusterRecord,
-  followDataLink,
   killNow,
   launchCluster,
   linkDataDirectory,
@@ -27,7 +25,6 @@ export interface ManagedClusterOptions {
 
 export interface ManagedCluster extends AsyncDisposable {
   readonly record: ClusterRecord;
-  readonly isNew: boolean;
 }
 
 /** @throws KvorumError data_locked, data_mismatch — and what launchCluster throws */
@@ -37,7 +34,6 @@ export async function startManagedCluster(
 ): Promise<ManagedCluster> {
   const { topology, dataDirectory, processes, signal, onKillable } = options;
   const named = resolve(context.directory, dataDirectory);
-  const isNew = !existsSync(followDataLink(named));
   const { progress } = context;
   try {
     if (named === resolve(context.directory, DATA_DIRECTORY_DEFAULT)) {
@@ -65,7 +61,7 @@ export async function startManagedCluster(
       await removeCluster(record, { keep: true });
       await removePointers(context.directory, record.id);
     };
-    return { record, isNew, [Symbol.asyncDispose]: stop };
+    return { record, [Symbol.asyncDispose]: stop };
   } catch (cause) {
     const { code, details } = KvorumError.from(cause);
     if (code !== "data_locked" || details.isBeyondLocks === true) {

@@ -70,7 +70,8 @@ interface Running extends DevRun {
 }
 
 const NOT_CONNECTED = `the application has not opened a database through kvorum.
-  If it should have: the hook needs Deno 2.9 or Node 26, an inherited NODE_OPTIONS, and \`deno serve\` as the command or in its tasks`;
+  kvorum's openKv(address) is not redirected: omit the address.
+  For any other call, the hook needs Deno 2.9 or Node 26, an inherited NODE_OPTIONS, and \`deno serve\` as the command or in its tasks`;
 
 /** @returns the exit code */
 export async function runDev(run: DevRun): Promise<number> {
@@ -189,10 +190,6 @@ async function startOwnCluster(
     processes: options.processes,
   });
   opened.use(own);
-  if (!isTemporary && own.isNew) {
-    const hint = "The database starts empty. To copy existing data: kvorum import --from-deno FILE";
-    context.stderr.write(`${context.errorPaint.faint(hint)}\n`);
-  }
   return own.record;
 }
 
