@@ -118,7 +118,7 @@ async function deploy(
   // An embedded store reports each lease that expires, and the output includes standard error.
   const inspected = await project.mustRun(
     "node",
-    "--no-warnings",
+    "--disable-warning=queue_lease_expired",
     "inspect.js",
     target || join(host.directory, ".kvorum", "kv"),
   );
