@@ -7,7 +7,7 @@ import { openKv } from "./open-kv.ts";
 import { storeFolderOf } from "./store/store-path.ts";
 
 /**
- * As in Deno, DENO_KV_PATH_PREFIX precedes the given path and that of DENO_KV_DEFAULT_PATH. Before a URL or an address, it would name a new local store.
+ * As in Deno, DENO_KV_PATH_PREFIX precedes the given path and that of DENO_KV_DEFAULT_PATH. Before a URL, an address or ":memory:", it would name a new local store.
  * @param given default: KVORUM_KV_PATH, else DENO_KV_DEFAULT_PATH, else .kvorum/kv
  * @throws KvorumError data_mismatch — the file holds something else, such as Deno's SQLite database
  */
@@ -16,7 +16,7 @@ export async function openDenoPath(given: string | undefined): Promise<Kv> {
   if (!path) {
     return await openKv();
   }
-  const isPath = !path.includes("://") && parseTarget(path, {}).kind !== "cluster";
+  const isPath = !path.includes("://") && parseTarget(path, {}).kind === "folder";
   return await openKvWith(
     (store) => (store.kind === "memory" ? openMemoryStore() : openFolderStore(storeFolderOf(store.directory))),
     isPath ? `${environment.DENO_KV_PATH_PREFIX ?? ""}${path}` : path,
