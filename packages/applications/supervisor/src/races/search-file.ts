@@ -51,7 +51,8 @@ export async function searchFile(file: string, job: FileJob): Promise<{ report: 
     rmSync(temporaryDirectory, { recursive: true, force: true });
   }
   throw new KvorumError("invalid_config", `races: cannot load ${file}\n${[...problems.values()].join("\n")}`, {
-    remedy: "correct the file, or install the runtime that it needs",
+    remedy:
+      'correct the file, or install the runtime that it needs. For a top-level await, set "type": "module" in package.json',
   });
 }
 
