@@ -22,7 +22,7 @@ export function encodeFileDescriptor({ name, path }: { readonly name: string; re
   return descriptors.FileDescriptorProto.encode(file).finish();
 }
 
-function describeMessage({ name, fieldsArray, oneofsArray, nestedArray }: protobuf.Type): object {
+function describeMessage({ name, fieldsArray, oneofsArray, nestedArray, reserved = [] }: protobuf.Type): object {
   // Each `optional` field has a synthetic oneof, and those must follow the declared ones.
   const isSynthetic = ({ fieldsArray: [field] }: protobuf.OneOf): number => Number(isOptional(field));
   const oneofs = oneofsArray.toSorted((a, b) => isSynthetic(a) - isSynthetic(b));
@@ -45,6 +45,8 @@ function describeMessage({ name, fieldsArray, oneofsArray, nestedArray }: protob
       ...fieldsArray.flatMap((field: unknown) => (field instanceof protobuf.MapField ? [describeMapEntry(field)] : [])),
     ],
     enumType: nestedArray.filter((nested) => nested instanceof protobuf.Enum).map(describeEnum),
+    // A descriptor's range excludes its end.
+    reservedRange: reserved.filter(Array.isArray).map(([start, last]) => ({ start, end: last + 1 })),
   };
 }
 
