@@ -26,6 +26,8 @@ test("find races: the console shows a request that was just made, with its calls
     .pane("Routes")
     .getByText(/POST \/notes\/.*\/like/)
     .waitFor();
+  // The view opens on the slowest request, which may be the application's start.
+  await ui.pane("Recent requests").getByText("POST /notes/1/like").click();
   await ui.pane("Waterfall").getByText('get ["note", "1"]').first().waitFor();
   await ui.click("Find races");
   await ui.pane("Races").getByText("lost-update at db.ts:44").waitFor({ timeout: 120_000 });
