@@ -37,12 +37,15 @@ async function statusOfOrder(
   return response.status;
 }
 
-test.for([2, 600])(
-  "--lag of %i s: is the lag, is no fault, keeps the data, and shows a lost bookmark",
+test.for([
+  [2, "2 s"],
+  [600, "10 minutes"],
+] as const)(
+  "--lag of %i s (%s): is the lag, is no fault, keeps the data, and shows a lost bookmark",
   { timeout: 2_400_000 },
-  async (seconds) => {
+  async ([seconds, duration]) => {
     const delayMs = 1_000 * seconds;
-    const sentence = `Mumbai applies writes ${seconds} s late, on purpose.`;
+    const sentence = `Mumbai applies writes ${duration} late, on purpose.`;
     const first = earlierOrder === undefined ? ["--topology", "us-east-1,ap-south-1", "--port-offset", "4300"] : [];
     const up = await workplace.run("compose", "up", ...first, "--lag", `Mumbai=${seconds}s`);
     expect(up.stdout, up.stderr).toContain(sentence);
