@@ -73,7 +73,7 @@ async function measureOperation(
   for (const inFlight of levels) {
     const window = { operation, inFlight, durationMs: plan.windowMs, operationsMin: 0 };
     const count = plan.warmOperations?.[inFlight === 1 ? "alone" : "together"] ?? 0;
-    await Promise.all(clientsOf(sides).map((client) => runOperations(client, window, count)));
+    await runOperations(clientsOf(sides), window, count);
     for (let round = 0; round < plan.rounds; round++) {
       for (const client of clientsOf(sides)) {
         windows.push({ client, inFlight, rate: await measureWindow(client, window) });
@@ -95,13 +95,15 @@ async function measureWindow(client: ProgramClient, window: Omit<StoreTask, "key
   return await client.measure({ ...window, keys: KEYS, valueBytes: VALUE_BYTES });
 }
 
+/** Clients wait for each other after each task. Otherwise the fastest would idle before its windows, and be cold again. */
 async function runOperations(
-  client: ProgramClient,
+  clients: readonly ProgramClient[],
   { operation, inFlight }: Pick<StoreTask, "operation" | "inFlight">,
   count: number,
 ): Promise<void> {
   const taskCount = Math.min(count, WARM_TASK_OPERATIONS * inFlight);
   for (let done = 0; done < count; done += taskCount) {
-    await measureWindow(client, { operation, inFlight, durationMs: 1, operationsMin: taskCount });
+    const task = { operation, inFlight, durationMs: 1, operationsMin: taskCount };
+    await Promise.all(clients.map((client) => measureWindow(client, task)));
   }
 }
