@@ -31,16 +31,16 @@ test("--data: Git ignores a new or restored directory, until the user removes th
   expect(git(place, "status", "--porcelain")).toContain("?? data/");
 });
 
-test("--data: a command on a stopped cluster advises the command that starts all of it", async () => {
+test("--data: the advice for a stopped cluster starts it with its own topology", async () => {
   await using place = new Workplace();
-  await place.json("up", "--detach", "--data", "data", "--processes", "1");
+  await place.json("up", "--detach", "--data", "data", "--topology", "us-east-1,eu-west-1");
   await place.json("set", '["kept"]', "1");
   await place.json("down");
   const { stderr } = await place.run("get", '["kept"]', "--cluster", "data");
-  const words = /to start the cluster: npx kvorum (.*)/.exec(stderr)?.[1]?.split(" ") ?? [];
-  expect(words.slice(0, 2), stderr).toEqual(["up", "--data"]);
-  await place.json(...words, "--detach", "--processes", "1");
+  const words = /to write again: kvorum (.*)/.exec(stderr)?.[1]?.split(" ") ?? [];
+  await place.json(...words);
   expect(await place.json("get", '["kept"]', "--cluster", "data")).toMatchObject({ value: 1 });
+  await place.json("down", "--cluster", "data");
 });
 
 test("--data: the root of a repository is not ignored", async () => {

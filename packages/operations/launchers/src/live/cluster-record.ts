@@ -1,6 +1,6 @@
 // The record of a cluster of real datacenters: its members, their addresses, and where they run.
 
-import { type DatacenterId, KvorumError, type Region, shellWord } from "@kvorum/base";
+import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import type { FaultAction } from "@kvorum/cluster";
 import type { AdminConnection, ClientAccess } from "@kvorum/protocol";
 import { placeSuggestion, type Topology } from "@kvorum/wan";
@@ -95,14 +95,6 @@ export function mustFindDatacenter(record: ClusterRecord, name: string): Datacen
     throw new KvorumError("invalid_argument", `no datacenter ${JSON.stringify(name)}; ${hint}`);
   }
   return found;
-}
-
-/** The command that starts the whole cluster again with its data; null if there is none. */
-export function startCommandOf({ site, keepsData, directory }: ClusterRecord): string | null {
-  if (site.kind === "processes") {
-    return keepsData ? `npx kvorum up --data ${shellWord(directory)}` : null;
-  }
-  return site.startCommand ?? null;
 }
 
 export type ProcessState = "running" | "paused" | "gone";

@@ -1,7 +1,8 @@
 // The console's server. All pages share one controller, which polls the cluster only while a page is connected.
 import { randomBytes } from "node:crypto";
+import { shellWord } from "@kvorum/base";
 import type { Cluster } from "@kvorum/cluster";
-import { LiveCluster, startCommandOf } from "@kvorum/launchers";
+import { LiveCluster } from "@kvorum/launchers";
 import type { ProfileSource } from "@kvorum/profile";
 import { type ExistingClusterRun, runOnExistingCluster, TemporaryDatabases } from "@kvorum/scenario/isolation";
 import type { Hono } from "hono";
@@ -85,7 +86,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
         topology,
         roundTripsMs: roundTripsMsOf(topology),
         seed: null,
-        ...(cluster instanceof LiveCluster && { startCommand: startCommandOf(cluster.record) ?? "npx kvorum up" }),
+        ...(cluster instanceof LiveCluster && { startCommand: startCommandOf(cluster) }),
       },
     };
     context.header("content-type", "text/event-stream");
@@ -121,6 +122,13 @@ function addCommandRoute(app: Hono, controller: ClusterController): void {
     controller.act(parseCommand(await context.req.text()));
     return context.body(null, 202);
   });
+}
+
+function startCommandOf({ record: { site, keepsData, directory } }: LiveCluster): string {
+  if (site.kind === "containers") {
+    return "npx kvorum compose up";
+  }
+  return keepsData ? `npx kvorum up --data ${shellWord(directory)}` : "npx kvorum up";
 }
 
 /** A live clock cannot be paused and has no end. */
