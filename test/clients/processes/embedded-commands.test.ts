@@ -1,4 +1,4 @@
-import { readdirSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { openKv } from "@kvorum/embedded";
 import { expect, test } from "vitest";
@@ -25,6 +25,23 @@ test("--embedded: the data commands use a store while its application runs", asy
   expect(stdout).toContain('{"key":["d"],"value":4,');
   expect((await workplace.run("export", "--embedded", "restored")).stdout).toBe(stdout);
   expect(await workplace.run("get", '["a"]', "--embedded", "misspelled")).toMatchObject({ exitCode: 2 });
+});
+
+test("export: a database that does not exist is refused and replaces no file, but an empty one is exported", async () => {
+  await using workplace = new Workplace();
+  const from = (database: string) => ["--embedded", "store", "--database", database];
+  await workplace.json("set", '["a"]', "1", ...from("shop"));
+  await workplace.json("export", "shop.ndjson", ...from("shop"));
+  const readState = () => [readdirSync(workplace.directory), readFileSync(join(workplace.directory, "shop.ndjson"))];
+  const before = readState();
+  const refusal = { exitCode: 2, stderr: expect.stringContaining('there is no database "shpo"; found "shop"') };
+  expect(await workplace.run("export", "shop.ndjson", ...from("shpo"))).toMatchObject(refusal);
+  expect(await workplace.run("export", "--to-deno", "kv.db", ...from("shpo"))).toMatchObject(refusal);
+  expect(readState()).toEqual(before);
+
+  expect(await workplace.pipe('delete ["a"]', "shell", ...from("shop"))).toMatchObject({ exitCode: 0 });
+  expect(await workplace.json("export", "shop.ndjson", ...from("shop"))).toMatchObject({ ok: true, records: 0 });
+  expect(await workplace.json("export", "default.ndjson", ...from(""))).toMatchObject({ ok: true, records: 0 });
 });
 
 test("--embedded: a cluster's address creates no store", async () => {

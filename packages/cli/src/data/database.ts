@@ -1,5 +1,5 @@
 // kvorum database list | size | drop: the databases of a cluster.
-import { KvorumError } from "@kvorum/base";
+import { assertDatabaseListed } from "@kvorum/kv";
 import type { KvDatabase } from "@kvorum/sdk";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withClient } from "../frame/client.ts";
@@ -57,12 +57,7 @@ function createDropCommand(context: CliContext): CliCommand {
 
 async function drop(context: CliContext, name: string, options: DatabaseOptions): Promise<CommandReport> {
   return await withClient(context, options, async (kv, call) => {
-    const databases = await kv.listDatabases(call);
-    if (!databases.some((database) => database.name === name)) {
-      const names = databases.map((database) => JSON.stringify(database.name)).join(", ");
-      const known = databases.length === 0 ? "it has none" : `it has ${names}`;
-      throw new KvorumError("invalid_argument", `the cluster has no database ${JSON.stringify(name)}; ${known}`);
-    }
+    assertDatabaseListed(name, await kv.listDatabases(call));
     await kv.dropDatabase(name, call);
     return { document: { ok: true, name }, text: `dropped ${JSON.stringify(name)}\n` };
   });

@@ -1,5 +1,6 @@
 // Reads database metadata from a snapshot.
 
+import { KvorumError } from "@kvorum/base";
 import { DATABASES_MAX } from "../limits.ts";
 import type { DatabaseInfo } from "../operations/operation.ts";
 import { databaseKey, databaseNameOf, decodeDatabaseRow, NAMES_END, NAMES_START } from "./database-codec.ts";
@@ -17,6 +18,14 @@ export function listDatabases(reader: StateReader): DatabaseInfo[] {
     const { records, bytes } = decodeDatabaseRow(row);
     return { name: databaseNameOf(key), records, bytes };
   });
+}
+
+/** @throws KvorumError invalid_argument — the name is not in the list */
+export function assertDatabaseListed(name: string, databases: readonly DatabaseInfo[]): void {
+  if (!databases.some((database) => database.name === name)) {
+    const found = databases.map((database) => JSON.stringify(database.name)).join(", ") || "none";
+    throw new KvorumError("invalid_argument", `there is no database ${JSON.stringify(name)}; found ${found}`);
+  }
 }
 
 /**

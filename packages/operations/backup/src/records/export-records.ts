@@ -3,10 +3,10 @@
 import { setImmediate } from "node:timers/promises";
 import { successorOf } from "@kvorum/base";
 import { encodeKey, type Key, prefixRange } from "@kvorum/keyspace";
-import type { KvEntry } from "@kvorum/kv";
+import { assertDatabaseListed, type KvEntry } from "@kvorum/kv";
 import { EXPORT_FORMAT_RECORDS } from "../limits.ts";
 import { readAhead } from "./read-ahead.ts";
-import { type DatabaseReader, readBatches } from "./read-batches.ts";
+import { type DatabaseReader, readBatches, readDatabases } from "./read-batches.ts";
 import { formatRecord } from "./record-line.ts";
 
 export interface ExportOptions extends DatabaseReader {
@@ -30,8 +30,20 @@ export async function* exportRecords(options: ExportOptions): AsyncGenerator<rea
   }
 }
 
-/** The records to export, in batches. @throws KvorumError of the read that failed */
-export function readExported(options: ExportOptions): AsyncGenerator<readonly KvEntry[], void> {
+/**
+ * The records to export, in batches.
+ * @throws KvorumError of the read that failed; invalid_argument — the named database does not exist
+ */
+export async function* readExported(options: ExportOptions): AsyncGenerator<readonly KvEntry[], void> {
   const { start, end } = prefixRange(encodeKey(options.prefix ?? []));
-  return readAhead(readBatches(options, { start: options.after === null ? start : successorOf(options.after), end }));
+  const range = { start: options.after === null ? start : successorOf(options.after), end };
+  let records = 0;
+  for await (const entries of readAhead(readBatches(options, range))) {
+    records += entries.length;
+    yield entries;
+  }
+  // A record proves that the database exists. The list needs the leader, which an eventual export may not reach.
+  if (records === 0 && options.database !== "") {
+    assertDatabaseListed(options.database, await readDatabases(options));
+  }
 }

@@ -1,7 +1,7 @@
 // Reads a range of a database in batches, as stored. Each batch is a snapshot, but the whole range is not.
 import { KvorumError, successorOf } from "@kvorum/base";
 import { type KeyRange, prefixRange } from "@kvorum/keyspace";
-import type { Consistency, KvEntry, Outcome } from "@kvorum/kv";
+import type { Consistency, DatabaseInfo, KvEntry, Outcome } from "@kvorum/kv";
 import type { Submitter } from "@kvorum/sdk";
 import { EXPORT_BATCH_RECORDS } from "../limits.ts";
 
@@ -39,6 +39,19 @@ export async function readOnce(
   if (outcome.kind === "read") {
     return outcome;
   }
+  throw errorOf("reading records", outcome);
+}
+
+/** @throws KvorumError of the read, which is always strong */
+export async function readDatabases({ submitter, timeoutMs }: DatabaseReader): Promise<readonly DatabaseInfo[]> {
+  const outcome = await submitter.submit({ kind: "list_databases", timeoutMs });
+  if (outcome.kind === "databases") {
+    return outcome.databases;
+  }
+  throw errorOf("listing databases", outcome);
+}
+
+function errorOf(attempt: string, outcome: Outcome): KvorumError {
   const failure = outcome.kind === "failed" ? outcome : { code: "internal" as const, message: `found ${outcome.kind}` };
-  throw new KvorumError(failure.code, `reading records: ${failure.message}`);
+  return new KvorumError(failure.code, `${attempt}: ${failure.message}`);
 }
