@@ -31,7 +31,7 @@ export const REFERENCE_PAGES: Readonly<Record<string, () => string>> = {
 const CLIENT_VARIABLES = {
   KVORUM_KV_PATH: "What `openKv()` opens without an argument. Default: `.kvorum/kv`.",
   DENO_KV_DEFAULT_PATH: "The same for `Deno.openKv()`, if `KVORUM_KV_PATH` is not set.",
-  DENO_KV_PATH_PREFIX: "Precedes the path of `Deno.openKv(path)` and `DENO_KV_DEFAULT_PATH`, as in Deno.",
+  DENO_KV_PATH_PREFIX: "Precedes the path of `Deno.openKv(path)` and `DENO_KV_DEFAULT_PATH`, except `:memory:`.",
   KVORUM_TOKEN: "Token for a cluster that has a root token. Overrides `tokenFile` in a cluster file.",
   DENO_KV_ACCESS_TOKEN: "Token for a KV Connect URL.",
   KVORUM_TLS_CA: "CA certificate that the client trusts.",

@@ -38,7 +38,7 @@ export function baselinesReport(
       ...baselineRows("floor: LMDB put + flush", lmdbPuts),
       ...baselineRows("floor: gRPC echo, one call per operation", echo.unary),
       ...baselineRows("floor: gRPC echo, 64 operations a message, proto-loader", echo.messages),
-      ...baselineRows("floor: gRPC echo, packed by turn, raw bytes", echo.packed),
+      ...baselineRows("floor: gRPC echo, batched per loop iteration, raw bytes", echo.packed),
     ],
     skipped,
   };
