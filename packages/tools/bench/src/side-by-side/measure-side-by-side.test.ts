@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { pause } from "../closed-loop.ts";
 import { WARM_TASK_OPERATIONS } from "../limits.ts";
+import type { StoreTask } from "../store-task.ts";
 import { measureSideBySide } from "./measure-side-by-side.ts";
 
 test("measureSideBySide: the faster client does not end its warm-up ahead of the slower one", async () => {
@@ -8,7 +9,7 @@ test("measureSideBySide: the faster client does not end its warm-up ahead of the
   onTestFinished(() => void vi.useRealTimers());
   const finished: string[] = [];
   const clientOf = (name: string, taskMs: number) => ({
-    async measure({ operationsMin }) {
+    async measure({ operationsMin }: StoreTask) {
       await pause(taskMs);
       if (operationsMin === WARM_TASK_OPERATIONS) {
         finished.push(name);

@@ -4,6 +4,8 @@ import { KEYS, SETTLE_MS, type SideBySidePlan, VALUE_BYTES, WARM_TASK_OPERATIONS
 import type { ProgramClient } from "../process/program-client.ts";
 import type { StoreOperation, StoreTask } from "../store-task.ts";
 
+type Client = Pick<ProgramClient, "measure">;
+
 interface NamedOperation {
   readonly operation: StoreOperation;
   /** In reports. */
@@ -24,10 +26,10 @@ export interface SideBySide {
   /** Operations in flight at which each is measured. */
   readonly levels: readonly number[];
   readonly plan: SideBySidePlan;
-  readonly kvorum: ProgramClient;
-  readonly peer: ProgramClient | null;
+  readonly kvorum: Client;
+  readonly peer: Client | null;
   /** Measured in the same rounds; each operation is then reported again, against this peer. */
-  readonly secondPeer?: { readonly name: string; readonly client: ProgramClient } | undefined;
+  readonly secondPeer?: { readonly name: string; readonly client: Client } | undefined;
   readonly onProgress: (message: string) => void;
 }
 
@@ -52,12 +54,12 @@ export async function measureSideBySide(sides: SideBySide): Promise<readonly Sid
   return rounds;
 }
 
-function clientsOf({ kvorum, peer, secondPeer }: SideBySide): readonly ProgramClient[] {
+function clientsOf({ kvorum, peer, secondPeer }: SideBySide): readonly Client[] {
   return [kvorum, peer, secondPeer?.client].filter((client) => client !== null && client !== undefined);
 }
 
 /** Every operation at its highest level. */
-async function warmUp(client: ProgramClient, { operations, levels, plan }: SideBySide): Promise<void> {
+async function warmUp(client: Client, { operations, levels, plan }: SideBySide): Promise<void> {
   for (const { operation } of operations) {
     const durationMs = plan.warmupMs / operations.length;
     await measureWindow(client, { operation, inFlight: Math.max(...levels), durationMs, operationsMin: KEYS });
@@ -69,7 +71,7 @@ async function measureOperation(
   sides: SideBySide,
 ): Promise<readonly SideRounds[]> {
   const { levels, plan, kvorum, peer, secondPeer } = sides;
-  const windows: { readonly client: ProgramClient; readonly inFlight: number; readonly rate: Rate }[] = [];
+  const windows: { readonly client: Client; readonly inFlight: number; readonly rate: Rate }[] = [];
   for (const inFlight of levels) {
     const window = { operation, inFlight, durationMs: plan.windowMs, operationsMin: 0 };
     const count = plan.warmOperations?.[inFlight === 1 ? "alone" : "together"] ?? 0;
@@ -80,7 +82,7 @@ async function measureOperation(
       }
     }
   }
-  const ratesOf = (client: ProgramClient): readonly (readonly Rate[])[] =>
+  const ratesOf = (client: Client): readonly (readonly Rate[])[] =>
     levels.map((level) =>
       windows.filter((one) => one.client === client && one.inFlight === level).map(({ rate }) => rate),
     );
@@ -90,14 +92,14 @@ async function measureOperation(
     : [rounds, { ...rounds, name: `${name} (${secondPeer.name})`, peer: ratesOf(secondPeer.client) }];
 }
 
-async function measureWindow(client: ProgramClient, window: Omit<StoreTask, "keys" | "valueBytes">): Promise<Rate> {
+async function measureWindow(client: Client, window: Omit<StoreTask, "keys" | "valueBytes">): Promise<Rate> {
   await pause(SETTLE_MS);
   return await client.measure({ ...window, keys: KEYS, valueBytes: VALUE_BYTES });
 }
 
 /** Clients wait for each other after each task. Otherwise the fastest would idle before its windows, and be cold again. */
 async function runOperations(
-  clients: readonly ProgramClient[],
+  clients: readonly Client[],
   { operation, inFlight }: Pick<StoreTask, "operation" | "inFlight">,
   count: number,
 ): Promise<void> {
