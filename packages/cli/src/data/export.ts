@@ -9,7 +9,7 @@ import {
   type RecordsHeader,
   resumeExport,
 } from "@kvorum/backup";
-import { counted, KvorumError, shellWord } from "@kvorum/base";
+import { counted, KvorumError } from "@kvorum/base";
 import { tuneGarbageCollector } from "@kvorum/runtime";
 import {
   findStats,
@@ -196,7 +196,7 @@ function report(
   const count = counted(records, "record");
   const text = isWhole
     ? `${count} exported\n`
-    : `interrupted after ${count}${isResumable ? `; continue with: kvorum export ${shellWord(file)} --resume` : ""}\n`;
+    : `interrupted after ${count}${isResumable ? "; continue with --resume" : ""}\n`;
   if (path === STDOUT_PATH) {
     context.stderr.write(context.errorPaint.faint(text));
   }

@@ -6,7 +6,7 @@ import { encodeKey, type Key, prefixRange } from "@kvorum/keyspace";
 import { assertDatabaseListed, type KvEntry } from "@kvorum/kv";
 import { EXPORT_FORMAT_RECORDS } from "../limits.ts";
 import { readAhead } from "./read-ahead.ts";
-import { type DatabaseReader, readBatches, readDatabases } from "./read-batches.ts";
+import { ALL_KEYS, type DatabaseReader, readBatches, readDatabases, readOnce } from "./read-batches.ts";
 import { formatRecord } from "./record-line.ts";
 
 export interface ExportOptions extends DatabaseReader {
@@ -35,15 +35,17 @@ export async function* exportRecords(options: ExportOptions): AsyncGenerator<rea
  * @throws KvorumError of the read that failed; invalid_argument — the named database does not exist
  */
 export async function* readExported(options: ExportOptions): AsyncGenerator<readonly KvEntry[], void> {
-  const { start, end } = prefixRange(encodeKey(options.prefix ?? []));
-  const range = { start: options.after === null ? start : successorOf(options.after), end };
-  let records = 0;
-  for await (const entries of readAhead(readBatches(options, range))) {
-    records += entries.length;
-    yield entries;
+  if (options.database !== "") {
+    await assertDatabaseExists(options);
   }
-  // A record proves that the database exists. The list needs the leader, which an eventual export may not reach.
-  if (records === 0 && options.database !== "") {
-    assertDatabaseListed(options.database, await readDatabases(options));
+  const { start, end } = prefixRange(encodeKey(options.prefix ?? []));
+  yield* readAhead(readBatches(options, { start: options.after === null ? start : successorOf(options.after), end }));
+}
+
+/** A record proves it without the leader, which the list needs and an eventual export may not reach. */
+async function assertDatabaseExists(reader: DatabaseReader): Promise<void> {
+  const { ranges } = await readOnce(reader, ALL_KEYS, 1);
+  if (ranges.flat().length === 0) {
+    assertDatabaseListed(reader.database, await readDatabases(reader));
   }
 }
