@@ -40,6 +40,7 @@ test("--data: the advice for a stopped cluster starts it with its own topology",
   const words = /to write again: kvorum (.*)/.exec(stderr)?.[1]?.split(" ") ?? [];
   await place.json(...words);
   expect(await place.json("get", '["kept"]', "--cluster", "data")).toMatchObject({ value: 1 });
+  await place.json("set", '["kept"]', "2", "--cluster", "data");
   await place.json("down", "--cluster", "data");
 });
 
