@@ -24,7 +24,9 @@ export function listDatabases(reader: StateReader): DatabaseInfo[] {
 export function assertDatabaseListed(name: string, databases: readonly DatabaseInfo[]): void {
   if (!databases.some((database) => database.name === name)) {
     const found = databases.map((database) => JSON.stringify(database.name)).join(", ") || "none";
-    throw new KvorumError("invalid_argument", `there is no database ${JSON.stringify(name)}; found ${found}`);
+    throw new KvorumError("invalid_argument", `there is no database ${JSON.stringify(name)}; found ${found}`, {
+      remedy: "correct the name: `kvorum database list` shows those of a cluster",
+    });
   }
 }
 
