@@ -2,13 +2,13 @@
 // directory or a parent.
 
 import { resolve } from "node:path";
-import { KvorumError, shellWord } from "@kvorum/base";
+import { KvorumError } from "@kvorum/base";
 import { findStats } from "@kvorum/runtime/files";
 import { COMPOSE_CLUSTER, readComposeCluster } from "./compose/compose-cluster.ts";
 import { hasComposeCluster, hasComposeFile } from "./compose/compose-directory.ts";
 import { COMPOSE_UP } from "./compose/compose-file.ts";
 import { readHostCluster } from "./hosts/host-cluster.ts";
-import type { ClusterRecord } from "./live/cluster-record.ts";
+import { type ClusterRecord, restartStepsOf } from "./live/cluster-record.ts";
 import { isClusterAlive, isStopping } from "./processes/cluster-processes.ts";
 import { followDataLink } from "./processes/data-link.ts";
 import { readClusterRecord } from "./processes/process-site.ts";
@@ -75,9 +75,6 @@ function isStarted(record: ClusterRecord): boolean {
   return !isStopping(record) && (record.launcherPid === null || isClusterAlive(record));
 }
 
-/** The primary region comes first, because the others catch up from it. */
-function describeRestart({ directory, topology: { primaryRegion, regions } }: ClusterRecord): string {
-  const others = regions.map(({ region }) => region).filter((region) => region !== primaryRegion);
-  const rest = others.length === 0 ? "" : `, then the same for ${others.join(", ")}`;
-  return `to restart the one whose datacenters have all ended: kvorum fault restart ${primaryRegion} --cluster ${shellWord(directory)}${rest}\n`;
+function describeRestart(record: ClusterRecord): string {
+  return `to restart the one whose datacenters have all ended: ${restartStepsOf(record)}\n`;
 }

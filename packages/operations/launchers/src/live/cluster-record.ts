@@ -1,6 +1,6 @@
 // The record of a cluster of real datacenters: its members, their addresses, and where they run.
 
-import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
+import { type DatacenterId, KvorumError, type Region, shellWord } from "@kvorum/base";
 import type { FaultAction } from "@kvorum/cluster";
 import type { AdminConnection, ClientAccess } from "@kvorum/protocol";
 import { placeSuggestion, type Topology } from "@kvorum/wan";
@@ -95,6 +95,13 @@ export function mustFindDatacenter(record: ClusterRecord, name: string): Datacen
     throw new KvorumError("invalid_argument", `no datacenter ${JSON.stringify(name)}; ${hint}`);
   }
   return found;
+}
+
+/** Restarts a cluster of local processes with its own options. The primary region comes first, because the others catch up from it. */
+export function restartStepsOf({ directory, topology: { primaryRegion, regions } }: ClusterRecord): string {
+  const others = regions.map(({ region }) => region).filter((region) => region !== primaryRegion);
+  const rest = others.length === 0 ? "" : `, then the same for ${others.join(", ")}`;
+  return `kvorum fault restart ${primaryRegion} --cluster ${shellWord(directory)}${rest}`;
 }
 
 export type ProcessState = "running" | "paused" | "gone";
