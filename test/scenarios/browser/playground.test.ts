@@ -59,8 +59,13 @@ async function openPlayground(fragment = ""): Promise<Playground> {
   page.on("pageerror", (error) => errorOutput.push(error.message));
   await page.addInitScript({ content: LISTENING });
   await page.goto(`${built.server.url}#${fragment}`);
-  await page.waitForFunction(() =>
-    (Reflect.get(globalThis, "told") as readonly Update[]).some(({ kind }) => kind === "time"),
+  // Without a link, the playground opens paused and then plays. The first report must not be taken for the answer to the pause below.
+  await page.waitForFunction(
+    (startsPlaying) =>
+      (Reflect.get(globalThis, "told") as readonly Update[]).some(
+        (update) => update.kind === "time" && (!startsPlaying || update.time.speed > 0),
+      ),
+    fragment === "",
   );
   const send = (sent: Command) => page.evaluate<TimeState>(`send(${JSON.stringify(sent)})`);
   await send({ kind: "speed", speed: 0 });
