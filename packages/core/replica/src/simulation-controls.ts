@@ -11,11 +11,14 @@ export interface SimulationControls {
 }
 
 export function createSimulationControls(loop: ReplicaLoop, clock: Clock): SimulationControls {
-  const { applier, quorumClock } = loop.parts;
+  const { applier, quorumClock, roles } = loop.parts;
   return {
     delegateApply: (apply) => applier.delegateTo(apply),
     wallClocksJumped: (lengthMs, transitMs) => {
       quorumClock.jumped(lengthMs, transitMs, clock.now());
+      if (roles.role.kind === "learner") {
+        roles.role.held.ageBy(lengthMs);
+      }
       loop.requestTick();
     },
   };

@@ -51,8 +51,8 @@ const LEFT_SHARE = 1 / 4;
 const GAIN_SHARE_MIN = 1 / 8;
 
 export function nextCompaction(view: CompactionView, options: CompactionOptions): CompactionStep {
-  const { sizeBytes, stateBytes, disk, appliedIndex, checkpointIndex, checkpointAtMs, now } = view;
-  const affordableBytes = Math.max(sizeBytes + disk.spareBytes, disk.marginBytes / 2, LOG_KEPT_TIGHT_BYTES_MIN);
+  const { sizeBytes, stateBytes, appliedIndex, checkpointIndex, checkpointAtMs, now } = view;
+  const affordableBytes = affordableBytesOf(view);
   const boundBytes = Math.min(options.logKeptBytesMax, affordableBytes);
   if (sizeBytes <= boundBytes * START_SHARE) {
     return { kind: "none" };
@@ -69,6 +69,16 @@ export function nextCompaction(view: CompactionView, options: CompactionOptions)
   return isDue && bytesThrough(view, through) >= Math.max(gainBytesMin, worthBytes)
     ? { kind: "checkpoint", through }
     : { kind: "none" };
+}
+
+/** How much of the log may stay unapplied without end: its bound, unless that would take over half of the disk's free space. */
+export function unappliedBytesMax(view: Pick<CompactionView, "sizeBytes" | "disk">, logKeptBytesMax: number): number {
+  return Math.min(logKeptBytesMax, affordableBytesOf(view) / 2);
+}
+
+/** The size to which the log could grow on this disk. */
+function affordableBytesOf({ sizeBytes, disk }: Pick<CompactionView, "sizeBytes" | "disk">): number {
+  return Math.max(sizeBytes + disk.spareBytes, disk.marginBytes / 2, LOG_KEPT_TIGHT_BYTES_MIN);
 }
 
 /** The last index to drop: frees the target size, but retains what receivers need, up to `neededBytesMax`. */
