@@ -53,7 +53,7 @@ test("a dead primary region: get says where reads work and how to restore writes
       "or fail over, and lose the writes that were not yet replicated: kvorum failover --to west --force",
   ]);
   expect((await workplace.run("fault", "heal")).stdout).toBe(
-    "all links and disks are healed\nstill down: east-a, east-b, east-c (kvorum fault restart NAME)\n",
+    "all links, disks and lags are healed\nstill down: east-a, east-b, east-c (kvorum fault restart NAME)\n",
   );
   const { stdout } = await workplace.run("failover", "--to", "west", "--force");
   expect(stdout).toMatch(

@@ -1,6 +1,12 @@
 // Resolves the regions and places in a command's arguments.
 import { KvorumError, type Region } from "@kvorum/base";
-import { ClusterConnections, type ClusterRecord, datacentersAt } from "@kvorum/launchers";
+import {
+  ClusterConnections,
+  type ClusterRecord,
+  type DatacenterRecord,
+  datacentersAt,
+  mustFindDatacenter,
+} from "@kvorum/launchers";
 import { findLeader } from "@kvorum/replica";
 import { placeSuggestion, regionCodeOf } from "@kvorum/wan";
 
@@ -11,6 +17,12 @@ export function mustBeRegion(name: string, known: readonly Region[]): Region {
     throw new KvorumError("invalid_argument", `no region ${JSON.stringify(name)}; ${placeSuggestion(name, known)}`);
   }
   return region;
+}
+
+/** The datacenters of a region, or the one of that name. @throws KvorumError invalid_argument — unknown name */
+export function mustFindDatacentersAt(record: ClusterRecord, name: string): readonly DatacenterRecord[] {
+  const found = datacentersAt(record, name);
+  return found.length > 0 ? found : [mustFindDatacenter(record, name)];
 }
 
 /**

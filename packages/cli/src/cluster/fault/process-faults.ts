@@ -5,7 +5,6 @@ import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { describeFault, type FaultAction, HOST_PAUSE_MS_DEFAULT } from "@kvorum/cluster";
 import {
   type ClusterRecord,
-  datacentersAt,
   LiveCluster,
   type LocatedNode,
   locateNodes,
@@ -20,7 +19,7 @@ import type { CliContext } from "../../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand, runInterruptible } from "../../frame/run-command.ts";
 import { durationMsBetween } from "../../input/duration-argument.ts";
 import { CliCommand } from "../../input/options.ts";
-import { resolveFaultPlace } from "../../input/region-argument.ts";
+import { mustFindDatacentersAt, resolveFaultPlace } from "../../input/region-argument.ts";
 
 interface ProcessFaultOptions extends OutputOptions {
   readonly cluster?: string;
@@ -150,10 +149,7 @@ function actionOf(kind: ProcessFault["kind"], targets: readonly DatacenterProces
 
 /** The processes of a datacenter or a region. @throws KvorumError invalid_argument — unknown name */
 async function processesAt(record: ClusterRecord, name: string): Promise<readonly DatacenterProcess[]> {
-  const here = datacentersAt(record, name);
-  if (here.length === 0) {
-    mustFindDatacenter(record, name);
-  }
+  const here = mustFindDatacentersAt(record, name);
   const located = await locateNodes(record);
   return located
     .filter(({ node }) => here.includes(node))
