@@ -1,6 +1,6 @@
-// kvorum status: roles and replication lag; once, or until Ctrl-C.
+// kvorum status: roles and replication lag; once, after a wait for the replicas, or until Ctrl-C.
 
-import type { ClusterStatus } from "@kvorum/cluster";
+import { awaitCaughtUp, type ClusterStatus, DEFAULT_RUN } from "@kvorum/cluster";
 import {
   advertisesOtherAddresses,
   type ClusterRecord,
@@ -10,6 +10,7 @@ import {
   httpUrlOf,
   type KvConnectUrls,
   kvConnectUrlsOf,
+  LiveCluster,
   mappedTargetOf,
   mustFindCluster,
   nameOfCluster,
@@ -21,6 +22,7 @@ import type { Column } from "@kvorum/report/table";
 import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand, runInterruptible } from "../frame/run-command.ts";
+import { durationMsBetween } from "../input/duration-argument.ts";
 import { CliCommand } from "../input/options.ts";
 import { formatTable } from "../output/table.ts";
 import { statusDocument } from "./status/status-document.ts";
@@ -39,14 +41,24 @@ To make one address enough, print the file again with kvorum compose, and start 
 interface StatusOptions extends OutputOptions {
   readonly cluster?: string;
   readonly watch?: boolean;
+  /** Its timeout in ms, if one is given. */
+  readonly wait?: true | number;
 }
 
 export function createStatusCommand(context: CliContext): Command {
   return new CliCommand("status")
     .description("show the role, log indexes and replication lag of every datacenter")
     .addOption(new Option("--watch", "refresh every second until Ctrl-C; with --json, print one document per line"))
+    .addOption(
+      new Option(
+        "--wait [duration]",
+        "first wait until every replica that is up and not paused has applied all acknowledged writes; exit with 3 after this time (default: 1m, plus the longest delay)",
+      )
+        .argParser(durationMsBetween(1, Number.MAX_SAFE_INTEGER))
+        .conflicts("watch"),
+    )
     .sharedOptions("cluster", "json")
-    .examples("kvorum status", "kvorum status --watch", "kvorum status --json")
+    .examples("kvorum status", "kvorum status --watch", "kvorum status --wait", "kvorum status --json")
     .action((options: StatusOptions) =>
       options.watch ? runWatch(context, options) : runCommand(context, options, () => status(context, options)),
     );
@@ -54,6 +66,13 @@ export function createStatusCommand(context: CliContext): Command {
 
 async function status(context: CliContext, options: StatusOptions): Promise<CommandReport> {
   const record = mustFindCluster(context.directory, options.cluster);
+  if (options.wait !== undefined) {
+    await using cluster = new LiveCluster(record);
+    await awaitCaughtUp(cluster, {
+      withinMs: options.wait === true ? undefined : options.wait,
+      signal: DEFAULT_RUN.signal,
+    });
+  }
   const situation = await readSituation(record, options.cluster, { waitsForSlow: true });
   const kvConnect = kvConnectUrlsOf(record, situation.status.leader);
   const isCompose = record.site instanceof ComposeSite;

@@ -22,6 +22,8 @@ export const LEADERLESS_MS_MAX = 15_000;
 export const PROBE_INTERVAL_MS = 20;
 /** Timeout of a probe write; the cluster has no primary for the duration of a forced failover. */
 export const PROBE_TIMEOUT_MS = 60_000;
+/** The default timeout of a wait for the replicas, in ms, as in tests on virtual time: several elections. */
+export const CAUGHT_UP_MS_DEFAULT = 60_000;
 /** The start of a lag waits this long for earlier writes, in ms: several times what a replica needs after a restart or a change of its source. */
 export const LAG_START_MS_MAX = 5_000;
 /** A region that has not heard from the leader for this long is considered partitioned. */

@@ -1,6 +1,7 @@
 // One datacenter of a container cluster: its container, addresses and controls.
 
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
+import { withClusterLag } from "@kvorum/cluster";
 import { type DatacenterRecord, EMPTY_DATA, withAdmin } from "@kvorum/launchers";
 import type { AdminConnection, NodeStatus } from "@kvorum/protocol";
 import { delay } from "@kvorum/runtime";
@@ -17,12 +18,22 @@ import {
 /** The container's state according to the engine; `stopped` also after a kill. */
 export type ContainerState = "running" | "paused" | "stopped";
 
+export interface DatacenterStatus {
+  readonly datacenter: DatacenterId;
+  readonly region: Region;
+  readonly container: ContainerState;
+  /** null: it did not answer within a second. Its `lagEntries` are the entries that are committed in the cluster and not applied here. */
+  readonly node: NodeStatus | null;
+}
+
 export interface StartedDatacenterParts {
   readonly datacenter: DatacenterId;
   readonly region: Region;
   readonly container: StartedTestContainer;
   /** The Docker network of the cluster. */
   readonly network: StartedNetwork;
+  /** The cluster's datacenters, once they have started. */
+  readonly all: () => readonly StartedDatacenter[];
 }
 
 type EngineContainer = ReturnType<Awaited<ReturnType<typeof getContainerRuntimeClient>>["container"]["getById"]>;
@@ -33,13 +44,15 @@ export class StartedDatacenter {
   /** For logs and for running commands. Use the cluster's methods to pause, kill or restart it. */
   readonly container: StartedTestContainer;
   readonly #network: StartedNetwork;
+  readonly #all: StartedDatacenterParts["all"];
 
   /** @internal Use KvorumCluster.start(). */
-  constructor({ datacenter, region, container, network }: StartedDatacenterParts) {
+  constructor({ datacenter, region, container, network, all }: StartedDatacenterParts) {
     this.datacenter = datacenter;
     this.region = region;
     this.container = container;
     this.#network = network;
+    this.#all = all;
   }
 
   /** host:port of gRPC, for clients of this machine; the same after a restart. */
@@ -72,6 +85,12 @@ export class StartedDatacenter {
 
   /** null: it does not answer within a second. */
   async status(): Promise<NodeStatus | null> {
+    const statuses = await readDatacenterStatuses(this.#all());
+    return statuses.find(({ datacenter }) => datacenter === this.datacenter)?.node ?? null;
+  }
+
+  /** @internal Its `lagEntries` counts only the entries that the node knows of. */
+  async ownStatus(): Promise<NodeStatus | null> {
     try {
       return await this.withAdmin((admin) => admin.getStatus(STATUS_TIMEOUT_MS));
     } catch {
@@ -126,7 +145,7 @@ export class StartedDatacenter {
 
   async #untilItAnswers(): Promise<void> {
     const giveUp = AbortSignal.timeout(CONTAINER_START_TIMEOUT_MS);
-    while ((await this.status()) === null) {
+    while ((await this.ownStatus()) === null) {
       giveUp.throwIfAborted();
       await delay(POLL_INTERVAL_MS);
     }
@@ -184,4 +203,16 @@ async function emptyData(container: string, image: string): Promise<void> {
   } finally {
     await emptier.remove({ force: true });
   }
+}
+
+export async function readDatacenterStatuses(all: readonly StartedDatacenter[]): Promise<readonly DatacenterStatus[]> {
+  const answers = await Promise.all(
+    all.map(async (started): Promise<DatacenterStatus> => {
+      const { datacenter, region } = started;
+      const container = await started.state();
+      return { datacenter, region, container, node: container === "running" ? await started.ownStatus() : null };
+    }),
+  );
+  const nodes = answers.flatMap(({ node }) => node ?? []);
+  return answers.map((answer) => ({ ...answer, node: answer.node && withClusterLag(answer.node, nodes) }));
 }

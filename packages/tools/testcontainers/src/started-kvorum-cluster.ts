@@ -1,10 +1,8 @@
 // A running container cluster: opens clients, reports status, and injects faults.
 import { rm } from "node:fs/promises";
-import type { Region } from "@kvorum/base";
 import { type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
-import { FaultCalls, requirePlace } from "@kvorum/cluster";
+import { awaitCaughtUp, DEFAULT_RUN, FaultCalls, requirePlace } from "@kvorum/cluster";
 import { type ClusterRecord, LiveCluster, readWanSettings } from "@kvorum/launchers";
-import type { NodeStatus } from "@kvorum/protocol";
 import { findLeader } from "@kvorum/replica";
 import { delay } from "@kvorum/runtime";
 import { type Kv, type OpenKvOptions, openKv } from "@kvorum/sdk";
@@ -12,7 +10,7 @@ import { createLatencyMatrix, datacentersOf, type LinkChange, resolveClientRegio
 import type { StartedNetwork } from "testcontainers";
 import type { Claim } from "./claim.ts";
 import { LEADER_TIMEOUT_MS, POLL_INTERVAL_MS } from "./limits.ts";
-import type { ContainerState, StartedDatacenter } from "./started-datacenter.ts";
+import { type DatacenterStatus, readDatacenterStatuses, type StartedDatacenter } from "./started-datacenter.ts";
 
 export interface StartedKvorumClusterParts {
   /** The record used to operate the cluster. */
@@ -20,14 +18,6 @@ export interface StartedKvorumClusterParts {
   readonly claim: Claim;
   readonly network: StartedNetwork;
   readonly datacenters: readonly StartedDatacenter[];
-}
-
-export interface DatacenterStatus {
-  readonly datacenter: DatacenterId;
-  readonly region: Region;
-  readonly container: ContainerState;
-  /** null: it did not answer within a second. */
-  readonly node: NodeStatus | null;
 }
 
 export interface ClusterStatus {
@@ -95,8 +85,19 @@ export class StartedKvorumCluster extends FaultCalls<Promise<void>> implements A
   }
 
   /** The current status of every datacenter. */
-  status(): Promise<ClusterStatus> {
-    return readClusterStatus(this.datacenters);
+  async status(): Promise<ClusterStatus> {
+    const datacenters = await readDatacenterStatuses(this.datacenters);
+    const leader = findLeader(datacenters.flatMap(({ node }) => node ?? []));
+    return { leader: leader?.datacenter ?? null, datacenters };
+  }
+
+  /**
+   * Waits until every datacenter that is up, and whose replication is not paused, has applied all writes that were acknowledged
+   * before the call.
+   * @throws KvorumError deadline_exceeded — not within `withinMs` (default: 60,000, plus the longest delay); names the replicas
+   */
+  async caughtUp(withinMs?: number): Promise<void> {
+    await awaitCaughtUp(this.#cluster, { withinMs, signal: DEFAULT_RUN.signal });
   }
 
   /**
@@ -143,18 +144,4 @@ export class StartedKvorumCluster extends FaultCalls<Promise<void>> implements A
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
   }
-}
-
-/** The status of every datacenter of a cluster. */
-async function readClusterStatus(datacenters: readonly StartedDatacenter[]): Promise<ClusterStatus> {
-  const statuses = await Promise.all(datacenters.map(readStatus));
-  const leader = findLeader(statuses.flatMap(({ node }) => (node === null ? [] : [node])));
-  return { leader: leader?.datacenter ?? null, datacenters: statuses };
-}
-
-async function readStatus(started: StartedDatacenter): Promise<DatacenterStatus> {
-  const { datacenter, region } = started;
-  const container = await started.state();
-  const node = container === "running" ? await started.status() : null;
-  return { datacenter, region, container, node };
 }

@@ -5,8 +5,9 @@ import type { Configuration } from "@kvorum/raft";
 import { findLeader } from "@kvorum/replica";
 import type { Topology } from "@kvorum/wan";
 import type { ClusterStatus, DatacenterStatus } from "../cluster.ts";
-import { findNewest, lagEntriesOf } from "./find-newest.ts";
+import { findNewest } from "./find-newest.ts";
 import { groupByHistory } from "./histories.ts";
+import { lagEntriesOf } from "./lag-entries.ts";
 
 /** One datacenter's response, before comparison with the others. */
 export type DatacenterAnswer = Omit<DatacenterStatus, "learner" | "lagEntries">;
@@ -19,7 +20,7 @@ export function describeCluster(
   const nodes = answered.flatMap(({ node }) => (node === null ? [] : [node]));
   const newest = findNewest(nodes);
   const leader = findLeader(nodes);
-  // The indexes of another history say nothing about how far a node is behind.
+  // The indexes of another history say nothing about the data at risk.
   const foreign = groupByHistory(nodes).flatMap((group) =>
     leader === undefined || group.nodes.includes(leader) ? [] : group.nodes,
   );
@@ -33,8 +34,7 @@ export function describeCluster(
     rpoExposure: rpoExposureOf(nodes.filter((node) => !foreign.includes(node))),
     datacenters: answered.map((answer) => ({
       ...answer,
-      lagEntries:
-        answer.node === null ? null : lagEntriesOf(answer.node, foreign.includes(answer.node) ? undefined : leader),
+      lagEntries: answer.node === null ? null : lagEntriesOf(answer.node, nodes),
       learner: ![...configuration.voters, ...configuration.outgoing].includes(answer.datacenter),
     })),
   };

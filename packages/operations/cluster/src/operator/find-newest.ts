@@ -26,13 +26,3 @@ export function findNewest<Status extends RoleResponse & Pick<NodeStatus, "lastI
     )
     .at(0);
 }
-
-/**
- * Entries that the leader has committed and this node has not applied; a partitioned node underestimates this itself.
- */
-export function lagEntriesOf(
-  { lagEntries, appliedIndex }: Pick<NodeStatus, "lagEntries" | "appliedIndex">,
-  leader: Pick<NodeStatus, "commitIndex"> | undefined,
-): number {
-  return Math.max(lagEntries, (leader?.commitIndex ?? 0) - appliedIndex);
-}
