@@ -29,6 +29,7 @@ export function testFaultCalls(name: string, open: (topology: Topology) => Promi
   afterEach(() => cluster.heal());
   afterAll(() => cluster[Symbol.asyncDispose]());
   testSettings(name);
+  testLag(name);
   testOutages(name);
 }
 
@@ -57,6 +58,9 @@ function testSettings(name: string): void {
       [() => cluster.slow(US, EUROPE, Number.NaN), "found NaN"],
       [() => cluster.loss(US, EUROPE, 101), "percent"],
       [() => cluster.slowDisk(US, 10_001), "flushMs"],
+      [() => cluster.lag(EUROPE, "11m"), 'found "11m"'],
+      [() => cluster.lag(EUROPE, undefined as never), "found undefined"],
+      [() => cluster.lag("Virginia", "pause"), "primary region"],
       [() => cluster.partition(US, US), "two ends"],
       [() => cluster.partition(US, "mars"), 'no region or datacenter "mars"'],
       [() => cluster.heal("mars"), 'no region or datacenter "mars"'],
@@ -96,6 +100,52 @@ function testSettings(name: string): void {
     await expect(far.get(["a"], { timeoutMs: 2_000 })).rejects.toMatchObject({ retryable: true });
     await cluster.heal();
     await far.get(["a"]);
+  });
+}
+
+function testLag(name: string): void {
+  test(`${name}: write, pause, write, read gives the first value, and the second after heal() and caughtUp()`, async () => {
+    using kv = await cluster.client(US, LONG_TIMEOUT);
+    using far = await cluster.client(EUROPE, { consistency: "eventual", ...LONG_TIMEOUT });
+    await cluster.caughtUp();
+    for (let round = 0; round < 5; round++) {
+      await kv.set(["price"], `first ${round}`);
+      await cluster.lag("Frankfurt", "pause");
+      await kv.set(["price"], `second ${round}`);
+      expect((await far.get(["price"])).value).toBe(`first ${round}`);
+      // The region's own write takes a round trip, so the second value has arrived.
+      await far.set(["wait"], 1);
+      await cluster.caughtUp();
+      expect((await far.get(["price"])).value).toBe(`first ${round}`);
+      await cluster.heal("Frankfurt");
+      await cluster.caughtUp();
+      expect((await far.get(["price"])).value).toBe(`second ${round}`);
+    }
+  });
+
+  test(`${name}: a replica that is down gets a lag when it returns, and caughtUp() waits for that lag`, async () => {
+    using kv = await cluster.client(US, LONG_TIMEOUT);
+    await cluster.kill(EUROPE);
+    await cluster.lag(EUROPE, "1s");
+    await cluster.caughtUp();
+    await cluster.restart(EUROPE);
+    await cluster.caughtUp();
+    const durationMs = await durationMsOf(() => kv.set(["price"], 1).then(() => cluster.caughtUp()));
+    expect(durationMs).toBeGreaterThan(995);
+  });
+
+  test(`${name}: a replica that is cut off counts the entries that it lacks, and caughtUp() names it`, async () => {
+    using kv = await cluster.client(US, LONG_TIMEOUT);
+    await cluster.caughtUp();
+    await cluster.partition(EUROPE);
+    await kv.set(["price"], 1);
+    const statuses =
+      "links" in cluster
+        ? [cluster.status[1], cluster.datacenters[1]?.status]
+        : [(await cluster.status()).datacenters[1]?.node, await cluster.datacenters[1]?.status()];
+    expect(statuses).toMatchObject([{ lagEntries: 1 }, { lagEntries: 1 }]);
+    const error = { code: "deadline_exceeded", message: `${EUROPE}-a did not catch up within 2s` };
+    await expect(cluster.caughtUp(2_000)).rejects.toMatchObject(error);
   });
 }
 
@@ -151,8 +201,6 @@ async function durationMsOf(call: () => Promise<unknown>): Promise<number> {
 }
 
 async function expectReplicated(read: () => Promise<unknown>, value: unknown): Promise<void> {
-  if ("caughtUp" in cluster) {
-    await cluster.caughtUp();
-  }
+  await cluster.caughtUp();
   await expect.poll(read, { timeout: 30_000 }).toBe(value);
 }

@@ -3,6 +3,8 @@ import { type DatacenterId, mustExist, type Region } from "@kvorum/base";
 import { datacentersOf } from "@kvorum/wan";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Cluster, ClusterKv, ClusterStatus } from "../cluster.ts";
+import { datacentersIn } from "../faults/targets.ts";
+import { awaitCaughtUp } from "../operator/await-caught-up.ts";
 
 export interface ContractOptions {
   /** Three voters in the primary region, and learners in others. The emulated WAN is on. */
@@ -78,6 +80,38 @@ const EVERYWHERE: Cases = {
     expect((await its.cluster.links()).active).toEqual([]);
     await its.whole();
     expect((await far.get(["contract"], { consistency: "eventual" })).value).toBe("after");
+  },
+  "a paused region shows the writes before the pause, and the others after the heal": async (its) => {
+    using near = await its.clientIn(its.home);
+    using far = await its.clientIn(its.away);
+    const keys = Array.from({ length: LAG_READS }, (_, i) => ["lag", i]);
+    const setAll = (value: string) => Promise.all(keys.map((key) => near.set(key, value)));
+    const readAll = () => Promise.all(keys.map(async (key) => (await far.get(key, { consistency: "eventual" })).value));
+    await its.whole();
+    await setAll("before");
+    await its.cluster.inflict({
+      kind: "lag",
+      datacenters: datacentersIn(its.cluster.topology, its.away),
+      lag: "pause",
+    });
+    await setAll("after");
+    await its.statusWhen(({ datacenters }) => datacenters.every((it) => it.lagEntries === it.node?.heldEntries));
+    const paused = await readAll();
+    const strong = await far.get(["lag", 0]);
+    await its.cluster.inflict({ kind: "heal", a: null, b: null });
+    await awaitCaughtUp(its.cluster, { signal: NEVER });
+    expect([paused, strong.value]).toEqual([keys.map(() => "before"), "after"]);
+    expect(await readAll()).toEqual(keys.map(() => "after"));
+  },
+  "the wait for the replicas names those that lack a write": async (its) => {
+    using near = await its.clientIn(its.home);
+    await its.whole();
+    await its.cluster.inflict({ kind: "partition", a: its.away, b: null, oneWay: false });
+    await near.set(["contract"], "unreplicated");
+    const error = await awaitCaughtUp(its.cluster, { withinMs: 3_000, signal: NEVER }).catch((it: unknown) => it);
+    await its.cluster.inflict({ kind: "heal", a: null, b: null });
+    const names = datacentersIn(its.cluster.topology, its.away).join(", ");
+    expect(error).toMatchObject({ code: "deadline_exceeded", message: expect.stringContaining(names) });
   },
   "a link has its configured round-trip time": async (its) => {
     const a = its.lastIn(its.home);
@@ -195,6 +229,7 @@ async function errorCodesOf(kv: ClusterKv): Promise<Record<string, string | null
 const POLL_MS = 50;
 const OPERATION_TIMEOUT_MS = 20_000;
 const SLOW_RTT_MS = 300;
+const LAG_READS = 50;
 /** Longer than a write and a read take on a busy machine. */
 const ADVERSARY_MS = 10_000;
 const NEVER = new AbortController().signal;
