@@ -15,7 +15,7 @@ test("profile: cut off, Singapore shows the old name and fails what must be fres
   const nameInSingapore = async () => (await singapore.get(["user", 1, "name"])).value;
 
   await virginia.set(["user", 1, "name"], "Ada");
-  await expect.poll(nameInSingapore, { timeout: 10_000 }).toBe("Ada");
+  await cluster.caughtUp();
 
   await cluster.partition("asia-southeast1");
   await virginia.set(["user", 1, "name"], "Ada Lovelace");
@@ -24,7 +24,8 @@ test("profile: cut off, Singapore shows the old name and fails what must be fres
   await expect(fresh).rejects.toMatchObject({ name: "KvorumError", retryable: true });
 
   await cluster.heal();
-  await expect.poll(nameInSingapore, { timeout: 10_000 }).toBe("Ada Lovelace");
+  await cluster.caughtUp();
+  expect(await nameInSingapore()).toBe("Ada Lovelace");
 }, 60_000);
 
 test("orders: one that was accepted survives the death of the leader", async () => {
