@@ -10,13 +10,14 @@ import {
   findVotersProblem,
   placeSuggestion,
   type Topology,
+  votersOf,
   withClientRegions,
 } from "@kvorum/wan";
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { WORKLOAD_KINDS, type Workload } from "../workload/workload-schema.ts";
-import { placeNamesOf } from "./find-place.ts";
+import { placeNamesOf, possibleDatacentersAt, VOTER_ROLES } from "./find-place.ts";
 import type { ScenarioFields } from "./scenario-fields.ts";
-import type { TimelineStep } from "./timeline-schema.ts";
+import { faultKindsOf, type TimelineStep } from "./timeline-schema.ts";
 
 type Scenario = Pick<ScenarioFields, "name" | "workloads" | "probes" | "expectations" | "timeline">;
 type Path = ConfigProblem["path"];
@@ -46,7 +47,7 @@ export function withClientsOf(scenario: Scenario, topology: Topology): Topology 
   );
 }
 
-/** One problem per name that the topology does not have, placed by its path in the file. */
+/** One problem per name that the topology does not have, or on which its fault cannot work, placed by its path in the file. */
 export function findRegionProblems(scenario: Scenario, topology: Topology): readonly ConfigProblem[] {
   const regions: readonly string[] = clientRegionsOf(topology);
   const withDatacenters: readonly string[] = topology.regions.map(({ region }) => region);
@@ -73,7 +74,29 @@ export function findRegionProblems(scenario: Scenario, topology: Topology): read
         return message === null ? [] : [{ path, at: "value", message }];
       },
     ),
+    ...findLagsOfVoters(scenario, topology, withProcesses),
   ];
+}
+
+/** A voter applies every write at once, so such a step would test nothing. @param places the known ones: others have a problem already */
+function findLagsOfVoters(scenario: Scenario, topology: Topology, places: readonly string[]): readonly ConfigProblem[] {
+  const { timeline } = scenario;
+  const voters = votersOf(topology);
+  const hasFailover = timeline.flatMap(faultKindsOf).includes("failover");
+  const isOnlyVoters = (name: string): boolean =>
+    places.includes(name) &&
+    (!hasFailover || VOTER_ROLES.includes(name)) &&
+    possibleDatacentersAt(name, topology, voters).every((id) => voters.includes(id));
+  return timeline.flatMap((step, i): readonly ConfigProblem[] => {
+    const { names, path } =
+      step.kind === "random"
+        ? { names: step.kinds.includes("lag") ? (step.targets?.lag ?? ["random"]) : [], path: ["random", "kinds"] }
+        : { names: step.fault.kind === "lag" ? [step.fault.target] : [], path: ["fault", "target"] };
+    const message = `cannot add lag to ${names.join(", ")}: in topology ${topology.name} that can only be a voter of the primary region, which applies every write at once; name a replica region, or use \`adversary\`, which makes reads stale in any region`;
+    return names.length > 0 && names.every(isOnlyVoters)
+      ? [{ path: ["timeline", i, ...path], at: "value", message }]
+      : [];
+  });
 }
 
 function problemsOf(

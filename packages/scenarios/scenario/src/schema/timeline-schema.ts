@@ -1,5 +1,5 @@
 // The timeline of a scenario: which fault is injected where, when, and for how long.
-import { plannedFaultSchema, RANDOM_FAULT_NAMES } from "@kvorum/cluster";
+import { type FaultAction, plannedFaultSchema, RANDOM_FAULT_NAMES } from "@kvorum/cluster";
 import { z } from "zod";
 import { durationText, nameText, positiveDurationText } from "../common-schema.ts";
 import { FAULT_REPEATS_MAX, RANDOM_FAULTS_MAX } from "../limits.ts";
@@ -107,3 +107,8 @@ export const timelineStepSchema = z.union([
 ]);
 
 export type TimelineStep = Readonly<z.output<typeof timelineStepSchema>>;
+
+/** The kinds that a step may inject. */
+export function faultKindsOf(step: TimelineStep): readonly FaultAction["kind"][] {
+  return step.kind === "random" ? step.kinds : [step.fault.kind];
+}

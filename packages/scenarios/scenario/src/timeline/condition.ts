@@ -86,8 +86,11 @@ function resolveMeaning(
     : (topology.regions.find((placement) => placement.region === region)?.datacenters ?? []);
 }
 
-/** -1 if it does not respond, which counts as fully behind. Entries that wait only for a deliberate delay count as applied. */
+/** -1 if it does not respond, which counts as fully behind. Entries that wait only for the topology's delay count as applied. */
 function appliedAt({ statuses }: PolledStatus, id: DatacenterId): number {
   const status = statuses.get(id);
-  return status ? caughtUpIndexOf(status) : -1;
+  if (status === undefined) {
+    return -1;
+  }
+  return status.injectedLagMs == null ? caughtUpIndexOf(status) : status.appliedIndex;
 }

@@ -14,9 +14,11 @@ import {
   FaultRunner,
   failureText,
   faultActionSchema,
+  faultKind,
   type InjectedFault,
   labelFault,
   labelPlannedFault,
+  type PlannedFault,
   type PolledStatus,
   plannedFaultSchema,
   requireControls,
@@ -26,7 +28,7 @@ import type { FailoverRow, FaultRow } from "@kvorum/report";
 import { schemaProblems } from "@kvorum/wan";
 import { CONDITION_POLL_MS, LIVE_CONDITION_POLL_MS } from "../limits.ts";
 import { placesIn } from "../schema/find-place.ts";
-import type { Condition, FaultInput, TimelineStep } from "../schema/timeline-schema.ts";
+import { type Condition, type FaultInput, faultKindsOf, type TimelineStep } from "../schema/timeline-schema.ts";
 import { createCondition, describeCondition } from "./condition.ts";
 import { actionOf, drawFaults } from "./random-faults.ts";
 
@@ -59,7 +61,7 @@ export class Timeline {
   /** @throws KvorumError invalid_argument — the cluster cannot inject one of the kinds */
   constructor(options: TimelineOptions) {
     const { cluster, steps } = options;
-    for (const kind of steps.flatMap((step) => (step.kind === "random" ? step.kinds : [step.fault.kind]))) {
+    for (const kind of steps.flatMap(faultKindsOf)) {
       requireControls(kind, cluster.faultControls());
     }
     this.#options = options;
@@ -162,8 +164,13 @@ export class Timeline {
     }
     const polled = await this.#statusPoller.poll();
     const random = this.#options.random.stream(`inflict/${this.#rows.length}`);
-    const places = placesIn({ topology: this.#options.cluster.topology, polled, random });
-    return this.#withPrimaryDown(resolveFault(planned.data, places), polled);
+    return this.#actionOf(planned.data, polled, random);
+  }
+
+  #actionOf(fault: PlannedFault, polled: PolledStatus, random: Prng): FaultAction {
+    const { topology } = this.#options.cluster;
+    const places = placesIn({ topology, polled, random, isForLearners: faultKind(fault.kind).isForLearners });
+    return this.#withPrimaryDown(resolveFault(fault, places), polled);
   }
 
   async #runStep(step: TimelineStep, context: StepContext): Promise<void> {
@@ -273,8 +280,7 @@ export class Timeline {
   async #runFault(step: TimedStep | ConditionalStep, context: StepContext): Promise<PolledStatus> {
     const polled = await this.#statusPoller.poll();
     try {
-      const places = placesIn({ topology: this.#options.cluster.topology, polled, random: context.random });
-      await this.#hold(this.#withPrimaryDown(resolveFault(step.fault, places), polled), step, polled, context);
+      await this.#hold(this.#actionOf(step.fault, polled, context.random), step, polled, context);
     } catch (error) {
       this.#recordMissed(step, failureText(error));
       context.onInjected(polled);
@@ -320,7 +326,7 @@ export class Timeline {
     onInjected(polled);
     if (step.forMs !== null && fault.failure === null) {
       await this.#sleepUntilDue(this.#clock.nowMs() + step.forMs, signal);
-      if (!signal.aborted) {
+      if (!signal.aborted && fault.failure === null) {
         this.#injecting += 1;
         await this.#runner.heal(fault);
         this.#endChange();
@@ -338,7 +344,8 @@ export class Timeline {
     this.#injecting += 1;
     const label = labelFault(action, this.#options.cluster.topology);
     this.#rows.push({ atMs, kind: action.kind, name: name ?? null, ...label, state: fault });
-    const effect = await fault.effect.catch(() => null);
+    // A lag is in effect at once. Its promise also waits for earlier writes to arrive, which would make its end and later steps late.
+    const effect = action.kind === "lag" ? null : await fault.effect.catch(() => null);
     if (action.kind === "failover" && effect?.kind === "failed-over") {
       const { epoch, certificate } = effect;
       this.failovers.push({ atMs, toRegion: action.to, forced: action.force, epoch, certificate });
