@@ -82,7 +82,9 @@ test("report: a region that found another route during a partition has a recover
   const regions = [{ region: "west", datacenters: ["west-a", "west-b", "west-c"] }, ...PAIR.regions.slice(1)];
   const timeline = "duration: 12s\ntimeline: [{ at: 1s, for: 10s, fault: { kind: partition, a: leader, b: east } }]";
   const text = textOf(await runText(writesFrom("west", timeline), { ...PAIR, regions }));
-  expect(text.match(/^recovery .*/gm)).toEqual([expect.stringMatching(/east fell behind during .* before it ended/)]);
+  expect(text.match(/^recovery .*/gm)).toEqual([
+    expect.stringMatching(/east fell behind during .* as soon as it ended/),
+  ]);
 });
 
 test.for([

@@ -84,6 +84,9 @@ function paragraphsOf(report: Report, isComplete: boolean): readonly Paragraph[]
       .map((row) => timeAboveParagraph(row, report)),
     ...described.filter(({ episode }) => !losesRegion(episode)),
   ];
+  // Under an injected lag, the choice of a replica is not why reads miss their client's writes.
+  const lagged = (report.lagPeriods ?? []).flatMap(({ clients }) => clients.map(({ region }) => region));
+  const unlagged = report.regions.filter(({ region }) => !lagged.includes(region));
   const cite = new Citations();
   const sentences = [
     ...(omitted > 0 ? [`The details have ${formatCount(omitted, "smaller episode")}.`] : []),
@@ -91,7 +94,7 @@ function paragraphsOf(report: Report, isComplete: boolean): readonly Paragraph[]
     ...sessionSentences(report, cite),
     ...latencySentences(report, episodes, cite),
     unaffectedSentence(report, episodes, cite),
-    ...ownWriteSentences(report.regions, report.servedBy ?? [], cite),
+    ...ownWriteSentences(unlagged, report.servedBy ?? [], cite),
   ].filter((sentence) => sentence !== "");
   const [headline = ""] = leading.length === 0 ? sentences.splice(0, 1) : [];
   sentences.push(...(report.rampFiles ?? []).map((ramp) => rampFileSentence(ramp, cite)));

@@ -16,6 +16,7 @@ import {
 } from "./episodes.ts";
 import { faultsText } from "./faults-text.ts";
 import { lostFunctionsText } from "./functions.ts";
+import { lagClauses } from "./lag-text.ts";
 import { EPISODE_DELAY_MS_MAX, SATURATION } from "./limits.ts";
 import { atRiskAmong, EXPOSURE_METRICS, OUTAGE_METRICS, RECOVERY_METRICS, regionOf } from "./metrics.ts";
 import { momentText } from "./moments.ts";
@@ -66,6 +67,7 @@ export function episodeText(parts: Episode, report: Report): EpisodeText {
     headline: sentence([[effect, ...causes].join(effect === NO_LOSS ? " " : ", ")]),
     detail: sentence([
       ...others,
+      ...lagClauses(episode.faults, report, cite),
       ...readClauses(episode, report),
       ...riskClauses(episode, report),
       ...(otherFaults.length === 0 ? [] : [`the episode also had ${faultsText(otherFaults, cite)}`]),
@@ -357,7 +359,10 @@ function wereDelayed(
  * Describes the worst backlog's effect on the region's readers and on the data at risk. Empty if the episode has an outage
  * or lost writes, which matter more.
  */
-function riskClauses({ backlogs, outages, losses, cite }: CitedEpisode, report: Report): readonly string[] {
+function riskClauses(
+  { faults, overloads, backlogs, outages, losses, cite }: CitedEpisode,
+  report: Report,
+): readonly string[] {
   const [worst] = backlogs.toSorted((a, b) => b.peakLagMs - a.peakLagMs);
   if (worst === undefined || outages.length + losses.length > 0) {
     return [];
@@ -376,7 +381,10 @@ function riskClauses({ backlogs, outages, losses, cite }: CitedEpisode, report: 
   );
   const lacked = isHidden ? null : EXPOSURE_METRICS["rpoExposure.bytes"].read(ownPoints);
   const atRisk = atRiskAmong(pointsOf(exposure), "bytes");
-  const isKnown = (bytes: Bounds | null): bytes is Bounds => bytes !== null && bytes.high > 0 && bytes.high < Infinity;
+  // Under an injected lag a region still stores every write, so it lacks only what is in flight at any time.
+  const isOnlyLag = faults.length > 0 && overloads.length === 0 && faults.every(({ kind }) => kind === "lag");
+  const isShown = (bytes: Bounds | null): bytes is Bounds =>
+    !isOnlyLag && bytes !== null && bytes.high > 0 && bytes.high < Infinity;
   // The run's stalest read belongs to this episode if no other lag of the region can explain it.
   const staleness = findResult(report, "staleReads.stalenessMs.max", { region });
   const elsewhere = [
@@ -391,10 +399,10 @@ function riskClauses({ backlogs, outages, losses, cite }: CitedEpisode, report: 
     ...(staleness !== undefined && staleness.value > otherMs
       ? [`eventual reads in ${placeOf(region)} were stale by ${formatPeak(cite.result(staleness), formatMs)}`]
       : []),
-    ...(isKnown(lacked) && lacked.value !== atRisk?.value
+    ...(isShown(lacked) && lacked.value !== atRisk?.value
       ? [`${placeOf(region)} lacked ${formatPeak(cite.range("rpoExposure.bytes", lacked, { region }), formatBytes)}`]
       : []),
-    ...(isKnown(atRisk)
+    ...(isShown(atRisk)
       ? [
           `the data at risk, which only the primary region had, was ${formatPeak(cite.range("atRisk.bytes", atRisk), formatBytes)}`,
         ]
@@ -444,8 +452,9 @@ function recoveryClause(episode: CitedEpisode, report: Report): string {
   const snapshots = RECOVERY_METRICS["recovery.snapshots"].read(recoveries);
   const snapshot = snapshots?.high ? `, ${snapshots.low > 0 ? "with" : "with or without"} a snapshot` : "";
   if (catchUp.high === 0) {
-    return toMs <= endOf(last)
-      ? `all replicas had caught up before ${fault}${snapshot}`
+    // The end of a backlog is rounded, and that of a fault is not.
+    return toMs < endOf(last) + 1
+      ? `all replicas were up to date as soon as ${fault}${snapshot}`
       : `the cluster had recovered before the load ended${snapshot}`;
   }
   // A region may have caught up by another route while one of its datacenters was still down.

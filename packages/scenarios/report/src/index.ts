@@ -70,6 +70,7 @@ export { formatTimeAbove, type TimeAboveRow, timeAboveSubject } from "./time-abo
 export type {
   FailoverRow,
   FaultRow,
+  LagPeriod,
   Outage,
   Recovery,
   RegionBacklog,

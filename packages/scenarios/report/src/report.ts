@@ -18,6 +18,7 @@ import {
   backlogSchema,
   failoverSchema,
   faultSchema,
+  lagPeriodSchema,
   outageSchema,
   recoverySchema,
   spaceTimeSchema,
@@ -308,6 +309,8 @@ export const reportSchema = z
     recoveries: z.array(recoverySchema).readonly().optional(),
     /** The periods in which a whole region was behind. Absent from the reports of earlier releases. */
     backlogs: z.array(backlogSchema).readonly().optional(),
+    /** Absent without a `lag` fault. */
+    lagPeriods: z.array(lagPeriodSchema).readonly().optional(),
     /** One per expectation on `timeAboveMs` for which something was measured; absent if there is none. */
     timesAbove: z.array(timeAboveSchema).readonly().optional(),
     /** As one region saw them. */
@@ -363,6 +366,7 @@ export type Measured = Pick<
   | "faults"
   | "recoveries"
   | "backlogs"
+  | "lagPeriods"
   | "timesAbove"
   | "outages"
   | "otherOutages"

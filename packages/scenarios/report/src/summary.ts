@@ -267,7 +267,7 @@ function catchUpText(recovery: Recovery, fault: string): string {
     return `was still behind when the load ended, after ${fault}`;
   }
   if (catchUpMs === 0) {
-    return `fell behind during ${fault}, and caught up before it ended`;
+    return `fell behind during ${fault}, and was up to date as soon as it ended`;
   }
   return `caught up ${withMargin(recovery, "catchUpMs", catchUpMs, formatMs)} after the end of ${fault}`;
 }

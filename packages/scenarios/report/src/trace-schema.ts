@@ -60,6 +60,34 @@ export const backlogSchema = z
   .readonly();
 export type RegionBacklog = z.output<typeof backlogSchema>;
 
+/** From the injection of a `lag` fault until its regions had caught up, or the load ended. Overlapping ones are merged. */
+export const lagPeriodSchema = z
+  .strictObject({
+    fromMs: ms,
+    toMs: ms,
+    /** Of the faults' targets. */
+    regions: z.array(z.string()).readonly(),
+    /** The client regions that are among those, read from one of them, or had a failure. Only recorded phases count. */
+    clients: z
+      .array(
+        z
+          .strictObject({
+            region: z.string(),
+            /** The operations that were due in the period. */
+            succeeded: countOf,
+            failed: countOf,
+            /** Those served in the period; of which these are certain to have been stale, and these can have been. */
+            eventualReads: countOf,
+            staleMin: countOf,
+            staleMax: countOf,
+          })
+          .readonly(),
+      )
+      .readonly(),
+  })
+  .readonly();
+export type LagPeriod = z.output<typeof lagPeriodSchema>;
+
 export const outageSchema = z
   .strictObject({
     /** The region of the probing client, or without a probe of the clients whose writes show it: the length of an outage depends on the client's distance. */

@@ -122,7 +122,7 @@ function catchUpCell(catchUpMs: number | null, path: string): Markup | string {
   if (catchUpMs === null) {
     return markup`<strong class="bad">still behind when the load ended</strong>`;
   }
-  return catchUpMs === 0 ? "before the fault ended" : duration(`${path}.catchUpMs`, catchUpMs);
+  return catchUpMs === 0 ? "as soon as the fault ended" : duration(`${path}.catchUpMs`, catchUpMs);
 }
 
 function recoveryRow(report: Report, recovery: Recovery, path: string): Markup {

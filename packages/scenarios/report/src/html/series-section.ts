@@ -305,13 +305,14 @@ interface DelayedLine extends Pick<TimeSeries, "points"> {
 }
 
 /**
- * A delayed region flushes a commit at once, so its exposure says nothing about its lag. Its line is that of its most advanced replica.
+ * A region with a delay or a `lag` fault flushes a commit at once, so its exposure says nothing about its lag. Its line is that of its most advanced replica.
  * If one of its replicas has no series, that one kept up with the exposure.
  */
-function delayedLinesOf({ topology, series }: Report): readonly DelayedLine[] {
+function delayedLinesOf({ topology, series, lagPeriods = [] }: Report): readonly DelayedLine[] {
   return topology.regions.flatMap(({ region, datacenters, replicationDelayMs }) => {
     const own = (series.lateReplicas ?? []).filter((it) => regionOf(topology, it.datacenter) === region);
-    if (!replicationDelayMs || own.length < datacenters.length) {
+    const isDelayed = replicationDelayMs || lagPeriods.some(({ regions }) => regions.includes(region));
+    if (!isDelayed || own.length < datacenters.length) {
       return [];
     }
     const points = (own[0]?.points ?? []).map(({ atMs }, i) => {

@@ -16,9 +16,14 @@ interface Queued {
 
 type Found = Saturation & Readonly<Record<"fromMs" | "toMs" | "bytes", number>> & { readonly pair: string };
 
+interface Run extends RunRecord {
+  /** The targets of `lag` faults. */
+  readonly laggedRegions?: readonly string[];
+}
+
 /** At most one per recorded phase and pair of regions; the fastest growth first. */
 export function findSaturation(
-  record: RunRecord,
+  record: Run,
   links: readonly LinkLog[],
   phases: readonly PlacedPhase[],
 ): readonly Saturation[] {
@@ -42,14 +47,14 @@ class LinkSaturation {
   readonly #inbound: readonly LinkLog[];
   readonly #phases: readonly PlacedPhase[];
   readonly #receiver: ReplicaRecord;
-  /** The step after which an entry no longer waits for the link. A delayed region applies late at any bandwidth. */
+  /** The step after which an entry no longer waits for the link. A delayed or lagged region applies late at any bandwidth. */
   readonly #lastStep: "applied" | "flushed";
   /** The datacenters of its region. */
   readonly #region: readonly ReplicaRecord[];
   /** A snapshot fills a link at any demand, and the backlog grows until it is installed. */
   readonly #snapshots: readonly { readonly fromMs: number; readonly toMs: number }[];
 
-  constructor(record: RunRecord, link: LinkLog, links: readonly LinkLog[], phases: readonly PlacedPhase[]) {
+  constructor(record: Run, link: LinkLog, links: readonly LinkLog[], phases: readonly PlacedPhase[]) {
     this.#record = record;
     this.#link = link;
     this.#inbound = links.filter(({ to }) => to === link.to);
@@ -58,8 +63,9 @@ class LinkSaturation {
       record.replicas.find(({ datacenter }) => datacenter === link.to),
       link.to,
     );
-    this.#lastStep = record.delayMsOf(this.#receiver.region) > 0 ? "flushed" : "applied";
-    this.#region = record.replicas.filter(({ region }) => region === this.#receiver.region);
+    const { region: own } = this.#receiver;
+    this.#lastStep = record.delayMsOf(own) > 0 || record.laggedRegions?.includes(own) ? "flushed" : "applied";
+    this.#region = record.replicas.filter(({ region }) => region === own);
     this.#snapshots = this.#region.flatMap((replica) =>
       replica.steps.snapshot.map(({ atMs, index }) => ({
         fromMs: atMs,

@@ -29,17 +29,26 @@ class ServedTally {
   staleMax = 0;
 }
 
+/** An eventual read of a recorded phase, with its verdict. */
+export interface CheckedRead {
+  readonly read: EventualRead;
+  /** When it was served, by the cluster's clock. */
+  readonly atMs: number;
+  readonly isStale: boolean;
+  readonly mayBeStale: boolean;
+}
+
 export class RegionTallies {
   readonly #record: RunRecord;
   readonly #plan: RunPlan;
   readonly #tallies = new Map<string, RegionTally>();
   readonly #served = new Map<Region, Map<DatacenterId, ServedTally>>();
 
-  constructor(record: RunRecord, plan: RunPlan, reads: readonly EventualRead[]) {
+  constructor(record: RunRecord, plan: RunPlan, reads: readonly EventualRead[], onRead: (read: CheckedRead) => void) {
     this.#record = record;
     this.#plan = plan;
     this.#countLags();
-    this.#countReads(reads);
+    this.#countReads(reads, onRead);
   }
 
   /** @param phase null: the whole run */
@@ -77,7 +86,7 @@ export class RegionTallies {
     }
   }
 
-  #countReads(reads: readonly EventualRead[]): void {
+  #countReads(reads: readonly EventualRead[], onRead: (read: CheckedRead) => void): void {
     const missed = new MissedVersions(this.#record.history);
     const replicas = new Map(this.#record.replicas.map((replica) => [replica.datacenter, replica]));
     const servedAtsMs = reads.map((read) =>
@@ -90,8 +99,10 @@ export class RegionTallies {
       const others = replicas.get(read.datacenter)?.unusedReads(read.fingerprint, sentAtMs, answeredAtMs) ?? [];
       const least = missed.atLeast(read, Math.min(servedAtMs ?? sentAtMs, others[0] ?? Infinity));
       const most = missed.atMost(read, Math.max(servedAtMs ?? answeredAtMs, others.at(-1) ?? -Infinity));
-      const tallies = this.#at(read.region, servedAtMs ?? answeredAtMs);
+      const atMs = servedAtMs ?? answeredAtMs;
+      const tallies = this.#at(read.region, atMs);
       if (tallies.length > 0) {
+        onRead({ read, atMs, isStale: least.versions > 0, mayBeStale: most.versions > 0 });
         const isExact = servedAtMs !== undefined && least.last === most.last;
         const freshAfterMs = isExact ? this.#freshAfterMs(replicas.get(read.datacenter), most.last, servedAtMs) : null;
         this.#countServed(read, { least, most, freshAfterMs });

@@ -7,6 +7,7 @@ import { OPERATION_TIMEOUT_MS } from "../limits.ts";
 import { ClientSeries } from "./client-series.ts";
 import { INVALID_CALL } from "./function-record.ts";
 import { IntervalCounts } from "./interval-counts.ts";
+import { OperationTimes } from "./operation-times.ts";
 import { RegionRecorder } from "./region-recorder.ts";
 import type { TimeAboveQuery } from "./time-above-query.ts";
 
@@ -68,6 +69,8 @@ export class RunRecorder {
   readonly intervalCounts: readonly (IntervalCounts | undefined)[];
   /** The latencies without the calls of functions. Null in a run without function workloads, where `regions` has the same. */
   readonly otherOperations: Map<Region, RegionRecorder> | null;
+  /** Of the recorded phases. */
+  readonly operationTimes = new OperationTimes();
   readonly #phases: readonly RecordedPhase[];
   readonly #bucketMs: number;
   readonly #total = new Map<Region, RegionRecorder>();
@@ -176,6 +179,9 @@ export class RunRecorder {
       } else if (code !== null) {
         recorder.callErrors.set(code, (recorder.callErrors.get(code) ?? 0) + 1);
       }
+    }
+    if (operations !== 0 && this.isRecorded(intendedAtMs)) {
+      this.operationTimes.add(region, { atMs: at.atMs, hasFailed: code !== null }, operations);
     }
     if (this.otherOperations !== null && kind !== null && operations === 1 && this.isRecorded(intendedAtMs)) {
       recorderIn(this.otherOperations, region).recordLatency(kind, durationMs, code !== null);
