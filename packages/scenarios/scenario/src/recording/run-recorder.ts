@@ -206,6 +206,11 @@ export class RunRecorder {
     return this.#delaysMs.get(datacenter) ?? 0;
   }
 
+  /** Of any replica before the load. Unlike the topology's, it includes a lag that the cluster's owner has injected. */
+  get longestDelayMs(): number {
+    return Math.max(0, ...this.#delaysMs.values());
+  }
+
   /** Whether an operation that is due then, by the run's clock, is measured. */
   isRecorded(atMs: number): boolean {
     return this.phaseAt(atMs)?.recorded === true;

@@ -153,7 +153,8 @@ class WatchDriver extends WorkloadDriver<WatchOperation, WatchWorkload> {
   override async finish(isLost: IsLost): Promise<void> {
     this.#isLost = isLost;
     const { wakeUpWithinMs, consistency } = this.workload;
-    const delayMs = consistency === "strong" ? 0 : (this.context.longestDelayMs ?? 0);
+    const { longestDelayMs = 0, recorder } = this.context;
+    const delayMs = consistency === "strong" ? 0 : Math.max(longestDelayMs, recorder.longestDelayMs);
     const isCurrent = (): boolean => this.#missedLast === 0;
     await waitUntil(this.context, isCurrent);
     // The first write replaces long polls that faults have lost. The second must wake the watchers before their polls time out.
