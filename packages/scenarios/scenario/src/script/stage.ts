@@ -9,7 +9,14 @@ import {
   type Prng,
   type Region,
 } from "@kvorum/base";
-import type { Cluster, ClusterKv, ClusterNodeStatus, FaultAction, FaultEffect } from "@kvorum/cluster";
+import {
+  type Cluster,
+  type ClusterKv,
+  type ClusterNodeStatus,
+  type FaultAction,
+  type FaultEffect,
+  withClusterLag,
+} from "@kvorum/cluster";
 import { OPERATION_KINDS, type OperationKind } from "@kvorum/measurements";
 import type { Check } from "@kvorum/report";
 import {
@@ -104,7 +111,8 @@ export function createStage(parts: StageParts): Stage {
   const { originAtMs } = recorder;
   const statuses = async (): Promise<readonly ClusterNodeStatus[]> => {
     const answers = await Promise.allSettled(cluster.nodes.map((node) => node.status()));
-    return answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
+    const nodes = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
+    return nodes.map((node) => withClusterLag(node, nodes));
   };
   const serve = <T>(work: () => Promise<T>): Promise<T> => {
     host.waits?.check(scriptContext.getStore()?.task);
