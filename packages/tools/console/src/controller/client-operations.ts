@@ -89,7 +89,8 @@ export class ClientOperations {
     const fromMs = this.#nowMs;
     const entry = await kv.get(keyFromText(act.key), { consistency: act.consistency });
     const toMs = this.#nowMs;
-    const { datacenter, region, ageMs, strong: isStrong } = entry.provenance;
+    const { datacenter, region, strong: isStrong } = entry.provenance;
+    const ageMs = Number.isFinite(entry.provenance.ageMs) ? entry.provenance.ageMs : null;
     latencies.note(act.region, `${act.consistency}_read`, toMs - fromMs);
     onEvent({ kind: "path", id, atMs: toMs, legs: legsOfRead({ client: act.region, datacenter, fromMs, toMs }) });
     if (!isStrong) {
