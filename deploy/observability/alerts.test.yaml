@@ -90,8 +90,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - { series: 'kvorum_leader_silence_seconds{job="kvorum",instance="a"}', values: "40 NaN 160" }
-      - { series: 'kvorum_leader_silence_seconds{job="kvorum",instance="b"}', values: "NaN 0.2 0.2" }
+      - { series: 'kvorum_leader_silence_seconds{job="kvorum",instance="a"}', values: "40 +Inf +Inf" }
+      - { series: 'kvorum_leader_silence_seconds{job="kvorum",instance="b"}', values: "+Inf 0.2 0.2" }
     alert_rule_test:
       - { alertname: KvorumCutOff, eval_time: 1m, exp_alerts: [] }
       - alertname: KvorumCutOff

@@ -16,7 +16,7 @@ interface GetDocument {
     readonly region: string;
     readonly datacenter: string;
     readonly versionstamp: string;
-    readonly ageMs: number | null;
+    readonly ageMs: number;
     readonly strong: boolean;
   };
 }

@@ -61,6 +61,18 @@ test.each([6_000, 3_600_000])("age: it keeps growing at a replica that is cut of
   expect(provenance.ageMs).toBeLessThan(cutMs + 1_500);
 });
 
+test("age: it is infinite at a replica that restarts while it is cut off, and finite after the heal", async () => {
+  await using cluster = await createCluster(["us-east-1", "ap-south-1"]);
+  const ageMs = async () => (await cluster.client("ap-south-1").get(["price"], EVENTUAL)).provenance.ageMs;
+  cluster.partition("ap-south-1");
+  await cluster.restart("ap-south-1");
+  await cluster.advance(10_000);
+  expect(await ageMs()).toBe(Infinity);
+  cluster.heal();
+  await cluster.advance(10_000);
+  expect(await ageMs()).toBeLessThan(2_000);
+});
+
 test.each([1, 2, 3])("age: the former primary region keeps up during a planned failover (seed %i)", async (seed) => {
   await using cluster = await createCluster("deploy", { seed });
   const [writer, reader] = [cluster.client("europe-west3"), cluster.client("us-east4")];

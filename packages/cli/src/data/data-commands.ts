@@ -5,7 +5,7 @@ import { encodeJsonValue } from "@kvorum/sdk/typed-json";
 import { formatValue, parseKeyText, parseValueText } from "@kvorum/sdk/value-text";
 import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
-import { type ClientOptions, formatProvenance, timed, withClient } from "../frame/client.ts";
+import { type ClientOptions, formatProvenance, provenanceToJson, timed, withClient } from "../frame/client.ts";
 import { reportCommit } from "../frame/commit-report.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { addConsistencyOptions, type ConsistencyOptions, levelFrom, sessionOf } from "../input/consistency-options.ts";
@@ -76,7 +76,14 @@ async function get(context: CliContext, keyText: string, options: GetOptions): P
   const shown = versionstamp === null ? faint("no such key") : formatValue(value);
   const stamp = versionstamp === null ? "" : `versionstamp ${versionstamp} · `;
   return {
-    document: { key: encodeJsonValue(key), value: encodeJsonValue(value), versionstamp, provenance, bookmark, tookMs },
+    document: {
+      key: encodeJsonValue(key),
+      value: encodeJsonValue(value),
+      versionstamp,
+      provenance: provenanceToJson(provenance),
+      bookmark,
+      tookMs,
+    },
     text: `${shown}\n${faint(`${stamp}${formatProvenance(provenance, tookMs)}`)}\n`,
   };
 }

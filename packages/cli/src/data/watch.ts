@@ -4,7 +4,7 @@ import { encodeJsonValue } from "@kvorum/sdk/typed-json";
 import { formatKey, formatValueInLine, parseKeyText } from "@kvorum/sdk/value-text";
 import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
-import { type ClientOptions, formatProvenance, withClient } from "../frame/client.ts";
+import { type ClientOptions, formatProvenance, provenanceToJson, withClient } from "../frame/client.ts";
 import { type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { sessionOf } from "../input/consistency-options.ts";
 import { CLIENT_OPTIONS, CliCommand, integerBetween } from "../input/options.ts";
@@ -77,7 +77,7 @@ function format({ paint }: CliContext, { json }: WatchOptions, entries: Entries)
       value: encodeJsonValue(value),
       versionstamp,
     }));
-    return `${JSON.stringify({ entries: documents, provenance: entries[0]?.provenance ?? null })}\n`;
+    return `${JSON.stringify({ entries: documents, provenance: provenanceToJson(entries[0]?.provenance ?? null) })}\n`;
   }
   const lines = entries.map(({ key, value, versionstamp }) => {
     const shown = versionstamp === null ? paint.faint("no such key") : formatValueInLine(value);

@@ -178,9 +178,14 @@ async function addressesOf(record: ClusterRecord): Promise<readonly string[]> {
  * @param tookMs the client's latency; absent if not measured, or for several responses
  */
 export function formatProvenance({ datacenter, ageMs, strong }: KvProvenance, tookMs?: number): string {
-  const age = ageMs === null ? "of unknown age" : `at most ${Math.ceil(ageMs)} ms old`;
+  const age = Number.isFinite(ageMs) ? `at most ${Math.ceil(ageMs)} ms old` : "of unknown age";
   const took = tookMs === undefined ? "" : ` in ${formatRoughMs(tookMs)}`;
   return strong ? `strong read served by ${datacenter}${took}` : `read at ${datacenter}${took}, ${age}`;
+}
+
+/** JSON has no Infinity, and the null that would replace it passes for fresh. So an unknown age is the largest double. */
+export function provenanceToJson(provenance: KvProvenance | null): KvProvenance | null {
+  return provenance && { ...provenance, ageMs: Math.min(provenance.ageMs, Number.MAX_VALUE) };
 }
 
 /** Returns the result of `work`, and its duration. */

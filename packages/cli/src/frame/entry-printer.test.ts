@@ -46,3 +46,9 @@ test("EntryLines: prints a line per entry, then the count and the serving replic
     /\nMore entries may exist: .* --cursor AmE=\n$/,
   );
 });
+
+test("an unknown age is named in text, and exceeds every threshold in JSON", () => {
+  const end = { count: 1, cursor: "", bookmark: "0:9", provenance: { ...provenance, ageMs: Infinity, strong: false } };
+  expect(new EntryLines(createPaint(false)).end(end)).toBe("1 entry · read at us-east4-a, of unknown age\n");
+  expect(JSON.parse(new JsonEntries().end(end)).provenance.ageMs).toBe(Number.MAX_VALUE);
+});

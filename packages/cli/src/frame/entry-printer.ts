@@ -5,7 +5,7 @@ import type { KvEntry, KvProvenance } from "@kvorum/sdk";
 import { encodeJsonValue } from "@kvorum/sdk/typed-json";
 import { formatKey, formatValueInLine } from "@kvorum/sdk/value-text";
 import type { Paint } from "../output/paint.ts";
-import { formatProvenance } from "./client.ts";
+import { formatProvenance, provenanceToJson } from "./client.ts";
 import type { OpenDocument } from "./run-command.ts";
 
 /** What is known when the last entry has been read. */
@@ -55,6 +55,6 @@ export class JsonEntries implements EntryPrinter {
 
   end({ cursor, provenance, bookmark }: ListEnd): string {
     const begin = this.missing === null ? BEGIN : "";
-    return `${begin}],${JSON.stringify({ cursor, provenance, bookmark }).slice(1)}\n`;
+    return `${begin}],${JSON.stringify({ cursor, provenance: provenanceToJson(provenance), bookmark }).slice(1)}\n`;
   }
 }

@@ -30,7 +30,9 @@ export function entryOfKey<T>(key: KvKey, stored: StoredEntry | undefined, prove
 }
 
 export function provenanceFrom(provenance: Provenance): KvProvenance {
-  const { region, datacenter, ageMs, strong } = provenance;
+  const { region, datacenter, strong } = provenance;
+  // Null would pass for fresh: `null > 5000` is false.
+  const ageMs = provenance.ageMs ?? Number.POSITIVE_INFINITY;
   return { region, datacenter, versionstamp: versionstampToHex(provenance.versionstamp), ageMs, strong };
 }
 
