@@ -62,9 +62,17 @@ export interface LinkModelOptions {
   readonly sharedQueueOf?: (name: string) => LinkQueue;
 }
 
+/** A connection whose messages a change of the link may speed up. */
+export interface LinkSender {
+  /** The link's delay or loss has decreased. */
+  advanceArrivals(nowMs: number): void;
+  /** The link has cleared its queue, so the unsent bytes must be sent again. */
+  requeue(nowMs: number): void;
+}
+
 /** Keeps the messages of one connection on a link in FIFO order. */
 export interface LinkFlow {
-  /** Instant at which the last message of this flow arrives. Only the link model writes it. */
+  /** Instant at which the last message of this flow arrives. */
   lastDeliverAtMs: number;
 }
 
@@ -98,8 +106,10 @@ export function createLinkFlow(): LinkFlow {
 
 /** One directed link. Its results depend only on its random stream, its conditions and the calls so far. */
 export class LinkModel {
-  /** The send buffers with messages in the queue. After `clearIfFaster`, each must be called to send them again. */
-  readonly requeuers = new Set<(nowMs: number) => void>();
+  /** The connections with messages in the queue, or in flight under a fault. */
+  readonly senders = new Set<LinkSender>();
+  /** Whether a fault has changed the conditions. Only then do connections pay for tracking their messages in flight. */
+  hasFault = false;
   #conditions: LinkConditions;
   #delayRandom: Prng;
   #lossRandom: Prng;
@@ -168,7 +178,7 @@ export class LinkModel {
     return true;
   }
 
-  /** Sets the conditions for later messages. In-flight messages keep their arrival times. */
+  /** Sets the conditions for later messages. Those in flight are up to their `senders`. */
   change(conditions: LinkConditions): void {
     const { sharedQueue } = conditions;
     const bandwidthQueue = (sharedQueue === null ? undefined : this.#sharedQueueOf?.(sharedQueue)) ?? this.#ownQueue;
@@ -201,15 +211,22 @@ export class LinkModel {
       return { kind: "dropped", reason: "partition" };
     }
     const leftAtMs = this.#enqueue(message);
-    const retransmissionMs = this.#drawRetransmissionMs(message.sizeBytes);
-    if (retransmissionMs === null) {
+    const arrivesAtMs = this.drawArrivalAtMs(message, leftAtMs);
+    if (arrivesAtMs === null) {
       return { kind: "dropped", reason: "loss" };
     }
-    const travelledAtMs = leftAtMs + this.#drawDelayMs(message.sentAtMs) + retransmissionMs;
-    const serviceLeftMs = Math.max(0, this.#conditions.serviceTimeMs - (message.workedMs ?? 0));
-    const arrivesAtMs = travelledAtMs + serviceLeftMs;
     flow.lastDeliverAtMs = Math.max(arrivesAtMs, flow.lastDeliverAtMs);
     return { kind: "arrives", deliverAtMs: flow.lastDeliverAtMs, leftAtMs };
+  }
+
+  /** When a message that leaves the queue at `leftAtMs` arrives, regardless of its flow; null if it is lost. */
+  drawArrivalAtMs(message: LinkMessage, leftAtMs: number): number | null {
+    const retransmissionMs = this.#drawRetransmissionMs(message.sizeBytes);
+    if (retransmissionMs === null) {
+      return null;
+    }
+    const travelledAtMs = leftAtMs + this.#drawDelayMs(message.sentAtMs) + retransmissionMs;
+    return travelledAtMs + Math.max(0, this.#conditions.serviceTimeMs - (message.workedMs ?? 0));
   }
 
   /** @returns when the message has left the queue */

@@ -27,8 +27,9 @@ function network() {
     const buffer = new SendBuffer({ link: wan.link({ from, to }), callAt, isClosed: () => state.isClosed });
     const arrivals: number[] = [];
     for (let i = 0; i < count; i++) {
-      buffer.send({ sentAtMs: 0, sizeBytes: 10_000 }, (sent) =>
-        arrivals.push(sent.kind === "arrives" ? Math.round(sent.deliverAtMs) : Number.NaN),
+      buffer.send(
+        { sentAtMs: 0, sizeBytes: 10_000 },
+        (sent) => void arrivals.push(sent.kind === "arrives" ? Math.round(sent.deliverAtMs) : Number.NaN),
       );
     }
     return arrivals;

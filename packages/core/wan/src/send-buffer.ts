@@ -1,13 +1,14 @@
 // The sending end of one connection on a link. As in TCP, a full link pushes back and drops nothing: a connection has only so
 // many bytes in the link's queue, and the rest waits here. So a bulk transfer cannot starve the other connections.
 // The arrival time of a message far back in the queue is not reported yet, because the link may become faster before it leaves.
+// A fault ends when it is healed: once it is milder, what it holds in flight arrives no later than a message sent at that moment.
 import {
   ARRIVAL_FINAL_AHEAD_MS,
   QUEUED_AHEAD_MS,
   QUEUED_BYTES_PER_CONNECTION,
   SEND_BUFFER_BYTES_MAX,
 } from "./limits.ts";
-import { createLinkFlow, type LinkMessage, type LinkModel, type Transmission } from "./link-model.ts";
+import { createLinkFlow, type LinkMessage, type LinkModel, type LinkSender, type Transmission } from "./link-model.ts";
 import type { LinkQueue } from "./link-queue.ts";
 
 export interface SendBufferOptions {
@@ -19,9 +20,17 @@ export interface SendBufferOptions {
   readonly isClosed?: () => boolean;
 }
 
+/**
+ * Is told a message's fate. It may return a function, which is called when the message arrives: in the order of sending, and
+ * before `deliverAtMs` if a fault ends meanwhile.
+ */
+export type OnTransmitted = (transmission: Transmission) => (() => void) | undefined;
+
+type Arrival = Extract<Transmission, { kind: "arrives" }>;
+
 interface Waiting {
   readonly message: LinkMessage;
-  readonly onTransmitted: (transmission: Transmission) => void;
+  readonly onTransmitted: OnTransmitted;
   /** The queue that counts it as waiting. */
   readonly queue: LinkQueue;
   next: Waiting | null;
@@ -29,14 +38,24 @@ interface Waiting {
 
 /** A message in the link's queue whose transmission has not been reported. */
 interface Provisional extends Pick<Waiting, "message" | "onTransmitted"> {
-  readonly transmission: Transmission;
+  transmission: Transmission;
   readonly finalAtMs: number;
   readonly bytesPerSecond: number;
   /** The arrival time of the message before it. */
-  readonly previousDeliverAtMs: number;
+  previousDeliverAtMs: number;
 }
 
-export class SendBuffer {
+/** A message that was reported under a fault, and has not arrived. */
+interface InFlight {
+  arrival: Arrival;
+  readonly onArrival: (() => void) | undefined;
+}
+
+export class SendBuffer implements LinkSender {
+  /** In the order of sending. */
+  readonly #inFlight = new Set<InFlight>();
+  /** The arrival time of the latest message that was reported without a fault. It is final, so later ones stay behind it. */
+  #fixedDeliverAtMs = Number.NEGATIVE_INFINITY;
   readonly #provisional: Provisional[] = [];
   /** Identifies the latest timer for the waiting messages. Earlier ones do nothing. */
   #timer = 0;
@@ -56,7 +75,7 @@ export class SendBuffer {
   }
 
   /** `onTransmitted` is called once, in the order of sending: at once, unless the link is full. */
-  send(message: LinkMessage, onTransmitted: Waiting["onTransmitted"]): void {
+  send(message: LinkMessage, onTransmitted: OnTransmitted): void {
     this.#options.link.queue.offeredBytes += message.sizeBytes;
     if (this.#first === null && this.#mayTransmit(message.sentAtMs)) {
       this.#transmit(message, onTransmitted);
@@ -79,7 +98,7 @@ export class SendBuffer {
     return atMs >= this.#drainedAtMs || this.#queuedBytes < QUEUED_BYTES_PER_CONNECTION;
   }
 
-  #transmit(message: LinkMessage, onTransmitted: Waiting["onTransmitted"], mayReportNow = true): void {
+  #transmit(message: LinkMessage, onTransmitted: OnTransmitted, mayReportNow = true): void {
     const { link, callAt, onQueued } = this.#options;
     const previousDeliverAtMs = this.#flow.lastDeliverAtMs;
     const transmission = link.transmit(message, this.#flow);
@@ -91,29 +110,90 @@ export class SendBuffer {
       onQueued?.(message.sizeBytes);
     }
     if (mayReportNow && this.#provisional.length === 0 && finalAtMs === message.sentAtMs) {
-      onTransmitted(transmission);
+      this.#report(transmission, onTransmitted);
       return;
     }
     const { bytesPerSecond } = link;
     this.#provisional.push({ message, onTransmitted, transmission, finalAtMs, bytesPerSecond, previousDeliverAtMs });
-    link.requeuers.add(this.#requeue);
+    link.senders.add(this);
     callAt(finalAtMs, () => this.#reportFinal(finalAtMs));
   }
 
   #reportFinal(atMs: number): void {
     for (let [first] = this.#provisional; first !== undefined && first.finalAtMs <= atMs; [first] = this.#provisional) {
       this.#provisional.shift();
-      first.onTransmitted(first.transmission);
+      this.#report(first.transmission, first.onTransmitted);
     }
-    if (this.#provisional.length === 0) {
-      this.#options.link.requeuers.delete(this.#requeue);
+    this.#leaveLinkIfIdle();
+  }
+
+  #report(transmission: Transmission, onTransmitted: OnTransmitted): void {
+    const { link, callAt } = this.#options;
+    const onArrival = onTransmitted(transmission);
+    if (transmission.kind === "dropped") {
+      return;
+    }
+    if (link.hasFault) {
+      const inFlight = { arrival: transmission, onArrival };
+      this.#inFlight.add(inFlight);
+      link.senders.add(this);
+      this.#scheduleArrival(inFlight);
+    } else {
+      this.#fixedDeliverAtMs = Math.max(this.#fixedDeliverAtMs, transmission.deliverAtMs);
+      if (onArrival !== undefined) {
+        callAt(transmission.deliverAtMs, onArrival);
+      }
     }
   }
 
-  /** Sends the unsent bytes of the provisional messages again, after the link has cleared its queue. */
-  readonly #requeue = (nowMs: number): void => {
+  /** Of a message's timers, only the earliest has an effect. */
+  #scheduleArrival(inFlight: InFlight): void {
+    this.#options.callAt(inFlight.arrival.deliverAtMs, () => {
+      if (this.#inFlight.delete(inFlight)) {
+        this.#leaveLinkIfIdle();
+        inFlight.onArrival?.();
+      }
+    });
+  }
+
+  #leaveLinkIfIdle(): void {
+    if (this.#provisional.length === 0 && this.#inFlight.size === 0) {
+      this.#options.link.senders.delete(this);
+    }
+  }
+
+  advanceArrivals(nowMs: number): void {
+    // One draw for all, since the slowest of many would hold back the rest.
+    const travelMs = (this.#options.link.drawArrivalAtMs({ sentAtMs: nowMs, sizeBytes: 0 }, nowMs) ?? Infinity) - nowMs;
+    let previousAtMs = this.#fixedDeliverAtMs;
+    const advanced = (arrival: Arrival): Arrival => {
+      const resentAtMs = Math.max(previousAtMs, Math.max(nowMs, arrival.leftAtMs) + travelMs);
+      const deliverAtMs = Math.min(arrival.deliverAtMs, resentAtMs);
+      previousAtMs = Math.max(previousAtMs, deliverAtMs);
+      return { ...arrival, deliverAtMs };
+    };
+    for (const inFlight of this.#inFlight) {
+      const arrival = advanced(inFlight.arrival);
+      if (arrival.deliverAtMs < inFlight.arrival.deliverAtMs) {
+        inFlight.arrival = arrival;
+        this.#scheduleArrival(inFlight);
+      }
+    }
+    for (const provisional of this.#provisional) {
+      provisional.previousDeliverAtMs = previousAtMs;
+      if (provisional.transmission.kind === "arrives") {
+        provisional.transmission = advanced(provisional.transmission);
+      }
+    }
+    this.#flow.lastDeliverAtMs = previousAtMs;
+  }
+
+  requeue(nowMs: number): void {
     const messages = this.#provisional.splice(0);
-    this.#flow.lastDeliverAtMs = messages[0]?.previousDeliverAtMs ?? this.#flow.lastDeliverAtMs;
+    if (messages[0] === undefined) {
+      return;
+    }
+    this.#flow.lastDeliverAtMs = messages[0].previousDeliverAtMs;
     this.#drainedAtMs = nowMs;
     for (const { message, onTransmitted, transmission, bytesPerSecond } of messages) {
       if (transmission.kind === "arrives") {
@@ -129,7 +209,7 @@ export class SendBuffer {
     if (this.#first !== null) {
       this.#resumeWhenDrained();
     }
-  };
+  }
 
   /** Transmits as of the timer's due time, so that a late timer does not leave the link idle. */
   #resumeWhenDrained(): void {

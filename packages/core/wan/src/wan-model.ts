@@ -148,7 +148,7 @@ export class WanModel {
 
   /**
    * Atomically changes links for all messages sent from now on.
-   * @param nowMs if given, a link that becomes faster also sends its queue at the new rate
+   * @param nowMs if given, a link that improves also speeds up the messages in its queue and in flight
    * @throws KvorumError invalid_argument — an unknown name, an out-of-range setting, or too many active changes
    */
   configure({ healAll = false, enabled = this.#enabled, seed, changes = [] }: WanChange, nowMs?: number): void {
@@ -158,24 +158,33 @@ export class WanModel {
     this.#enabled = enabled;
     this.#prng = seed === undefined ? this.#prng : createPrng(seed);
     this.#sharers = null;
-    const links = this.#allLinks.map((link) => ({
-      ...link,
-      conditions: this.#changes.conditionsOf(link.ends, enabled ? link.undisturbed : UNDELAYED),
-    }));
-    // Links share queues, so all are cleared before any sends again.
-    const requeues = links.flatMap(({ model, conditions }) =>
-      nowMs !== undefined && model.clearIfFaster(conditions, nowMs)
-        ? [...model.requeuers].map((requeue) => () => requeue(nowMs))
-        : [],
+    const links = this.#allLinks.map(({ ends, undisturbed, model }) => {
+      const baseline = enabled ? undisturbed : UNDELAYED;
+      const conditions = this.#changes.conditionsOf(ends, baseline);
+      return { ends, model, conditions, hasFault: conditions !== baseline };
+    });
+    const improved = links.filter(
+      ({ model: { conditions: was }, conditions: is }) =>
+        is.oneWayMs < was.oneWayMs || is.lossPercent < was.lossPercent,
     );
-    for (const { ends, conditions, model } of links) {
+    // Links share queues, so all are cleared before any sends again.
+    const cleared = links.filter(
+      ({ model, conditions }) => nowMs !== undefined && model.clearIfFaster(conditions, nowMs),
+    );
+    for (const { ends, conditions, hasFault, model } of links) {
       model.change(conditions);
+      model.hasFault = hasFault;
       if (seed !== undefined) {
         model.reseed(streamOf(this.#prng, ends));
       }
     }
-    for (const requeue of requeues) {
-      requeue();
+    if (nowMs !== undefined) {
+      for (const sender of improved.flatMap(({ model }) => [...model.senders])) {
+        sender.advanceArrivals(nowMs);
+      }
+      for (const sender of cleared.flatMap(({ model }) => [...model.senders])) {
+        sender.requeue(nowMs);
+      }
     }
   }
 

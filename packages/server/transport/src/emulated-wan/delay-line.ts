@@ -42,7 +42,7 @@ export class DelayLine {
     this.#buffer.send(message, (transmission) => {
       if (transmission.kind === "dropped") {
         queue.release(sizeBytes);
-        return;
+        return undefined;
       }
       const arrive = (): void => {
         this.#heldCount -= 1;
@@ -50,11 +50,11 @@ export class DelayLine {
         deliver();
       };
       this.#heldCount += 1;
-      if (this.#heldCount === 1 && queue.isDue(transmission.deliverAtMs)) {
-        arrive();
-      } else {
-        queue.hold({ deliverAtMs: transmission.deliverAtMs, deliver: arrive });
+      if (this.#heldCount > 1 || !queue.isDue(transmission.deliverAtMs)) {
+        return arrive;
       }
+      arrive();
+      return undefined;
     });
   }
 }

@@ -139,6 +139,18 @@ test("receive: a cut link drops frames, optionally in one direction, until it is
   expect(frankfurt.wan.isCut(VIRGINIA_B)).toBe(false);
 });
 
+test("configure: a heal delivers the frames that a slow link holds within the link's own time, in order", () => {
+  const frankfurt = new Frankfurt();
+  frankfurt.wan.configure({ changes: [{ from: VIRGINIA, to: FRANKFURT, bothWays: true, rttMs: 20_000 }] });
+  frankfurt.receive("held", 0);
+  frankfurt.runFor(1_000);
+  frankfurt.wan.configure({ healAll: true });
+  frankfurt.receive("healed", 1_000);
+  frankfurt.runFor(20_000);
+  expect(frankfurt.labels).toEqual(["held", "healed"]);
+  expect(frankfurt.afterMsOf("healed")).toBeCloseTo(1_044, 0);
+});
+
 test("receive: one sender's slow link does not delay other senders", () => {
   const frankfurt = new Frankfurt();
   frankfurt.wan.configure({ changes: [{ from: VIRGINIA, to: FRANKFURT, bothWays: true, rttMs: 1_000 }] });

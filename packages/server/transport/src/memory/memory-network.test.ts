@@ -1,12 +1,23 @@
 // Runs the contract tests on the memory network, on virtual time.
-import { addMs, createInstantMs, type DatacenterId, type InstantMs, mustExist } from "@kvorum/base";
+import { addMs, type DatacenterId, mustExist } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { A, B, C, Inbox, type PeerWorld, testPeerTransport } from "../testing/peer-transport-contract.ts";
 import { VirtualClock } from "../testing/virtual-clock.ts";
-import { MemoryNetwork } from "./memory-network.ts";
+import { MemoryNetwork, type SendOnPath } from "./memory-network.ts";
 
 const DELAY_MS = 3;
 const STEP_MS = 5;
+
+/** A path on which each message takes the next delay; null loses it. */
+function pathWith(clock: VirtualClock, nextDelayMs: () => number | null): SendOnPath {
+  return (_, __, onSent) => {
+    const delayMs = nextDelayMs();
+    const onArrival = onSent(delayMs === null ? null : addMs(clock.now(), delayMs));
+    if (delayMs !== null && onArrival !== undefined) {
+      clock.callAt(addMs(clock.now(), delayMs), onArrival);
+    }
+  };
+}
 
 function createMemoryWorld(): PeerWorld {
   const clock = new VirtualClock();
@@ -14,10 +25,7 @@ function createMemoryWorld(): PeerWorld {
   const inboxes = new Map<DatacenterId, Inbox>([A, B, C].map((id) => [id, new Inbox()]));
   const network = new MemoryNetwork({
     clock,
-    openPath:
-      ({ from, to }) =>
-      (_, __, onSent) =>
-        onSent(cuts.has(`${from} ${to}`) ? null : addMs(clock.now(), DELAY_MS)),
+    openPath: ({ from, to }) => pathWith(clock, () => (cuts.has(`${from} ${to}`) ? null : DELAY_MS)),
   });
   const inboxOf = (id: DatacenterId): Inbox => mustExist(inboxes.get(id), `the inbox of ${id}`);
   return {
@@ -38,41 +46,9 @@ function createMemoryWorld(): PeerWorld {
 
 testPeerTransport("memory network", createMemoryWorld);
 
-function sendAll(delaysMs: readonly number[]): readonly { readonly pingId: number; readonly atMs: InstantMs }[] {
-  const clock = new VirtualClock();
-  const delays = [...delaysMs];
-  const network = new MemoryNetwork({
-    clock,
-    openPath: () => (_, __, onSent) => onSent(addMs(clock.now(), delays.shift() ?? 0)),
-  });
-  const arrivals: { readonly pingId: number; readonly atMs: InstantMs }[] = [];
-  network.attach(B).onMessage((_, message) => {
-    arrivals.push({ pingId: message.kind === "ping" ? message.pingId : -1, atMs: clock.now() });
-  });
-  const sender = network.attach(A);
-  for (let pingId = 0; pingId < delaysMs.length; pingId++) {
-    sender.send(B, { kind: "ping", pingId });
-  }
-  expect(arrivals).toEqual([]);
-  clock.advance(1_000);
-  return arrivals;
-}
-
-test("memory network: a faster message does not overtake an earlier one", () => {
-  expect(sendAll([10, 2, 30])).toEqual([
-    { pingId: 0, atMs: createInstantMs(10) },
-    { pingId: 1, atMs: createInstantMs(10) },
-    { pingId: 2, atMs: createInstantMs(30) },
-  ]);
-});
-
-test("memory network: delivery is asynchronous even without delay", () => {
-  expect(sendAll([0])).toEqual([{ pingId: 0, atMs: createInstantMs(0) }]);
-});
-
 test("memory network: messages in flight to a stopped process are lost, even if it restarts", () => {
   const clock = new VirtualClock();
-  const network = new MemoryNetwork({ clock, openPath: () => (_, __, onSent) => onSent(addMs(clock.now(), DELAY_MS)) });
+  const network = new MemoryNetwork({ clock, openPath: () => pathWith(clock, () => DELAY_MS) });
   const arrivals: string[] = [];
   network.attach(B);
   network.attach(A).send(B, { kind: "ping", pingId: 1 });
@@ -87,7 +63,7 @@ test("memory network: a stopped process's messages arrive, but not after its suc
   const delaysMs = [1, 10, 5];
   const network = new MemoryNetwork({
     clock,
-    openPath: () => (_, __, onSent) => onSent(addMs(clock.now(), delaysMs.shift() ?? 0)),
+    openPath: () => pathWith(clock, () => delaysMs.shift() ?? 0),
   });
   const pingIds: number[] = [];
   network.attach(B).onMessage((_, message) => pingIds.push(message.kind === "ping" ? message.pingId : -1));

@@ -1,11 +1,11 @@
 // The in-memory counterpart of the gRPC transport, for tests and the simulator, on any clock. Messages are passed as
-// objects, without encoding. It is deterministic: the caller supplies delays and losses.
+// objects, without encoding. It is deterministic: the caller supplies the paths, with their delays and losses.
 //
 // The network provides only the port's guarantees. A process dials with its first request. Responses use the requester's
 // connection and lane, and are lost without one. Order is per connection. A connection that breaks or exceeds gRPC's
 // keepalive timeout loses its in-flight messages, and the next request redials. Messages may arrive after their sender
 // has stopped, until its successor's first request arrives on their lane.
-import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
+import type { DatacenterId, InstantMs } from "@kvorum/base";
 import { KEEPALIVE_INTERVAL_MS, KEEPALIVE_TIMEOUT_MS } from "@kvorum/protocol";
 import type { Clock, MessageHandler, MessagePart, PeerLane, PeerMessage, PeerTransport } from "@kvorum/replica";
 import { PEER_FRAME_BYTES } from "../limits.ts";
@@ -21,16 +21,17 @@ export interface PathEnds {
 
 /**
  * Sends a message or a part of it, of about this size on the wire. Calls back in the order of sending, at once or when a full
- * link has taken it, with its arrival time; null if it is lost.
+ * link has taken it, with its arrival time; null if it is lost. The function that `onSent` returns is called when the message
+ * arrives: later, in the order of sending, and by that time.
  */
 export type SendOnPath = (
   message: PeerMessage,
   sizeBytes: number,
-  onSent: (arrivesAtMs: InstantMs | null) => void,
+  onSent: (arrivesAtMs: InstantMs | null) => (() => void) | undefined,
 ) => void;
 
 export interface MemoryNetworkOptions {
-  readonly clock: Pick<Clock, "now" | "callAt">;
+  readonly clock: Pick<Clock, "now">;
   /** Called for each direction of a new connection. */
   readonly openPath: (ends: PathEnds) => SendOnPath;
   /** A message's size. Default: as over gRPC. */
@@ -68,12 +69,11 @@ interface Path {
   lastArrivalMs: number;
 }
 
-/** One direction of one lane of a connection. Invariant: `lastArrivalMs` never decreases. */
+/** One direction of one lane of a connection. */
 interface Stream {
   readonly connection: Connection;
   readonly from: DatacenterId;
   readonly receiver: Attachment;
-  lastArrivalMs: InstantMs;
   /** Messages that became due while the connection was stalled. */
   held: readonly (PeerMessage | MessagePart)[];
 }
@@ -166,21 +166,20 @@ export class MemoryNetwork {
       const partBytes = Math.min(PEER_FRAME_BYTES, sizeBytes - sentBytes);
       const arriving = sentBytes + partBytes === sizeBytes ? message : ({ kind: "part", lane } as const);
       path.send(message, partBytes, (arrivesAtMs) => {
-        isInFlight &&= arrivesAtMs !== null && this.#schedule(stream, path, arriving, arrivesAtMs);
+        isInFlight &&= arrivesAtMs !== null && this.#checkKeepalive(connection, path, arrivesAtMs);
+        return isInFlight ? () => this.#arrive(stream, arriving) : undefined;
       });
     }
   }
 
-  /** @returns whether the message will arrive, provided that the connection stays up */
-  #schedule(stream: Stream, path: Path, message: PeerMessage | MessagePart, arrivesAtMs: InstantMs): boolean {
+  /** Breaks the connection if its keepalive would time out before this arrival. @returns false in that case */
+  #checkKeepalive(connection: Connection, path: Path, arrivesAtMs: InstantMs): boolean {
     const { clock } = this.#options;
     if (arrivesAtMs - Math.max(clock.now(), path.lastArrivalMs) > SILENCE_MS_MAX) {
-      stream.connection.isBroken = true;
+      connection.isBroken = true;
       return false;
     }
     path.lastArrivalMs = Math.max(path.lastArrivalMs, arrivesAtMs);
-    stream.lastArrivalMs = addMs(stream.lastArrivalMs, Math.max(0, arrivesAtMs - stream.lastArrivalMs));
-    clock.callAt(stream.lastArrivalMs, () => this.#arrive(stream, message));
     return true;
   }
 
@@ -255,6 +254,6 @@ export class MemoryNetwork {
   }
 
   #createStream(connection: Connection, { from, receiver }: Pick<Stream, "from" | "receiver">): Stream {
-    return { from, receiver, connection, lastArrivalMs: this.#options.clock.now(), held: [] };
+    return { from, receiver, connection, held: [] };
   }
 }
