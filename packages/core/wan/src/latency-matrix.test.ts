@@ -65,3 +65,9 @@ test("link settings: an unknown place is rejected by name", () => {
   const { settings } = createLatencyMatrix(topologyWith({}));
   expect(() => settings("us-east4-a", "atlantis")).toThrow(/no region or datacenter "atlantis"/);
 });
+
+test("link settings: jitter is the profile's between regions, and at most a tenth of the delay inside one", () => {
+  const matrix = createLatencyMatrix(topologyWith({ profile: { jitterMs: 100 } }));
+  expect(matrix.settings("us-east4-a", "europe-west3-a").jitterMs).toBe(100);
+  expect(matrix.settings("us-east4-a", "us-east4-b").jitterMs).toBe(0.05);
+});

@@ -13,8 +13,13 @@ import { clientRegionsOf, type LinkOverride, type Topology } from "./topology.ts
 export const ROUND_TRIP_ORIGINS = ["measured", "derived", "given", "intra-region"] as const;
 export type RoundTripOrigin = (typeof ROUND_TRIP_ORIGINS)[number];
 
+/** The profile describes the WAN. Inside a region, jitter is at most this share of the one-way delay: 0.05 ms by default. */
+const INTRA_REGION_JITTER_SHARE_MAX = 0.1;
+
 export interface LinkSettings {
   readonly rttMs: number;
+  /** Standard deviation of the one-way delay. */
+  readonly jitterMs: number;
   readonly origin: RoundTripOrigin;
   readonly lossPercent: number;
   readonly lossModel: LossModel | undefined;
@@ -81,8 +86,10 @@ export function createLatencyMatrix(topology: Topology): LatencyMatrix {
     findRttMs: (a, b) => findRoundTrip(a, b)?.rttMs,
     settings: (a, b) => {
       const { rttMs, origin } = findRoundTrip(a, b) ?? refuseUnknownRtt(topology, { a, b });
+      const { jitterMs } = topology.profile;
       return {
         rttMs,
+        jitterMs: isWithinRegion(a, b) ? Math.min(jitterMs, (rttMs / 2) * INTRA_REGION_JITTER_SHARE_MAX) : jitterMs,
         origin,
         lossPercent: findGiven("lossPercent", a, b) ?? topology.profile.lossPercent,
         lossModel: findGiven("lossModel", a, b) ?? topology.profile.lossModel,

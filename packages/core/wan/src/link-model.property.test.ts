@@ -33,7 +33,7 @@ const runArbitrary = fc.record({
 
 interface Sent {
   readonly sentAtMs: number;
-  readonly oneWayMs: number;
+  readonly conditions: LinkConditions;
   readonly transmission: Transmission;
 }
 
@@ -52,7 +52,7 @@ function drive(run: {
     }
     nowMs += step.pauseMs;
     const transmission = link.transmit({ sentAtMs: nowMs, sizeBytes: step.sizeBytes }, flow);
-    return [{ sentAtMs: nowMs, oneWayMs: link.conditions.oneWayMs, transmission }];
+    return [{ sentAtMs: nowMs, conditions: link.conditions, transmission }];
   });
 }
 
@@ -79,12 +79,14 @@ test("transmit: results depend only on the seed and the calls", async () => {
   );
 });
 
-test("transmit: no message takes less than 90 % of the one-way delay", async () => {
+test("transmit: no message is faster than the one-way delay by more than the jitter, or arrives before it is sent", async () => {
   await fc.assert(
     fc.property(runArbitrary, (run) => {
-      for (const { sentAtMs, oneWayMs, transmission } of drive(run)) {
+      for (const { sentAtMs, conditions, transmission } of drive(run)) {
         const instant = transmission.kind === "arrives" ? transmission.deliverAtMs : Number.POSITIVE_INFINITY;
-        expect(instant).toBeGreaterThanOrEqual(sentAtMs + oneWayMs * 0.9 - 1e-9);
+        expect(instant).toBeGreaterThanOrEqual(
+          sentAtMs + Math.max(0, conditions.oneWayMs - conditions.jitterMs) - 1e-9,
+        );
       }
     }),
   );

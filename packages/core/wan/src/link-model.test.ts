@@ -88,6 +88,36 @@ test("transmit: spikes add 10-20 ms about as often as configured", () => {
   expect(Math.max(...spikes)).toBeLessThanOrEqual(64);
 });
 
+/** The median and the standard deviation of many delays, `gapMs` apart, of one flow. */
+function delayStatistics(conditions: LinkConditions, gapMs: number) {
+  const [link, flow] = [linkWith(conditions), createLinkFlow()];
+  const delays = Float64Array.from({ length: 200_000 }, (_, i) => {
+    link.transmit({ sentAtMs: i * gapMs, sizeBytes: 0 }, flow);
+    return flow.lastDeliverAtMs - i * gapMs;
+  }).sort();
+  const meanMs = delays.reduce((sum, ms) => sum + ms) / delays.length;
+  const variance = delays.reduce((sum, ms) => sum + (ms - meanMs) ** 2, 0) / delays.length;
+  return { medianMs: delays[delays.length / 2] ?? Number.NaN, deviationMs: Math.sqrt(variance) };
+}
+
+test.for([
+  { oneWayMs: 44, jitterMs: 10 },
+  { oneWayMs: 44, jitterMs: 100 },
+  { oneWayMs: 1, jitterMs: 0.4 },
+])("transmit: a delay of $oneWayMs ms varies by its jitter of $jitterMs ms, on an idle and a busy flow", (link) => {
+  const idle = delayStatistics({ ...STEADY, ...link }, 100_000);
+  expect(idle.medianMs / link.oneWayMs).toBeCloseTo(1, 1);
+  expect(idle.deviationMs / link.jitterMs).toBeCloseTo(1, 1);
+  // A message waits for a slower one ahead of it, which adds a little.
+  const busy = delayStatistics({ ...STEADY, ...link }, link.jitterMs / 2);
+  expect(Math.abs(busy.medianMs - link.oneWayMs)).toBeLessThan(link.jitterMs / 4);
+  expect(busy.deviationMs / link.jitterMs).toBeCloseTo(1, 0);
+});
+
+test("transmit: a link without delay has no jitter", () => {
+  expect(deliverAtMs(linkWith({ ...ATLANTIC, oneWayMs: 0 }), 100)).toBe(100);
+});
+
 test("reseed: the same seed gives the same delays again", () => {
   const link = linkWith(ATLANTIC);
   const delaysFrom = (startMs: number): readonly string[] =>

@@ -1,6 +1,6 @@
 // Models one directed link: when, if ever, a message sent now arrives.
 //
-// A message queues for finite bandwidth, then takes the one-way delay: half the RTT, with small log-normal jitter and
+// A message queues for finite bandwidth, then takes the one-way delay: half the RTT, with log-normal jitter and
 // rare spikes of 10-20 ms. Packet loss adds retransmission delay, as in TCP, so a flow is never reordered or
 // duplicated. A cut link drops everything. Connections send through a SendBuffer, which keeps the queue short.
 // Loss also limits throughput, by the Mathis formula. Not modelled: slow start.
@@ -15,7 +15,7 @@ export type LossModel = "tcp" | "retransmit";
 export interface LinkConditions {
   /** Median delay of a small message, ms. */
   readonly oneWayMs: number;
-  /** Standard deviation of the delay without spikes, in ms, before it is capped at a tenth of `oneWayMs`. */
+  /** Standard deviation of the delay without spikes, in ms. A link without delay has none. */
   readonly jitterMs: number;
   /** The sender's processing time on top of the link delay, in ms, without jitter. */
   readonly serviceTimeMs: number;
@@ -77,13 +77,12 @@ export interface LinkFlow {
 }
 
 /**
- * Jitter is correlated in time, so it is sampled once per this many ms. With per-message samples, a busy FIFO link
- * would show the maximum of many, and its median would rise with load.
+ * Jitter is correlated in time, so it is sampled once per interval: this many standard deviations, and at least this many ms.
+ * With more samples, a busy FIFO link would show the maximum of many, and its median would rise with load.
  */
-const JITTER_INTERVAL_MS = 10;
+const JITTER_INTERVAL_DEVIATIONS = 5;
+const JITTER_INTERVAL_MS_MIN = 10;
 
-/** Maximum jitter as a fraction of a link's delay: a 0.5 ms link varies by 0.05 ms. */
-const JITTER_SHARE_MAX = 0.1;
 /** Shape of the log-normal jitter: one sample in a hundred exceeds 6.4 times the median. */
 const BODY_SHAPE = 0.8;
 /** Standard deviation of a log-normal distribution with this shape and a median of 1. */
@@ -126,7 +125,7 @@ export class LinkModel {
   #acceptedBytes = 0;
   /** The messages that were still in the queue at the latest call, oldest first. */
   readonly #queued: { readonly sizeBytes: number; readonly sendingMs: number; readonly leftAtMs: number }[] = [];
-  #jitterIntervalIndex = Number.NEGATIVE_INFINITY;
+  #jitterIntervalEndsAtMs = Number.NEGATIVE_INFINITY;
   /** The standard normal sample and the spike of the current jitter interval. */
   #bodyNormal = 0;
   #spikeMs = 0;
@@ -194,7 +193,7 @@ export class LinkModel {
   reseed(prng: Prng): void {
     this.#delayRandom = prng.stream("weather");
     this.#lossRandom = prng.stream("losses");
-    this.#jitterIntervalIndex = Number.NEGATIVE_INFINITY;
+    this.#jitterIntervalEndsAtMs = Number.NEGATIVE_INFINITY;
   }
 
   /**
@@ -253,18 +252,16 @@ export class LinkModel {
     return leftAtMs;
   }
 
-  /** The one-way delay: jitter added to a floor of `oneWayMs` minus the jitter's median. */
   #drawDelayMs(sentAtMs: number): number {
-    const { oneWayMs, jitterMs, spikeProbability } = this.#conditions;
-    const intervalIndex = Math.floor(sentAtMs / JITTER_INTERVAL_MS);
-    if (intervalIndex > this.#jitterIntervalIndex) {
-      this.#jitterIntervalIndex = intervalIndex;
+    const { jitterMs, spikeProbability } = this.#conditions;
+    if (sentAtMs >= this.#jitterIntervalEndsAtMs) {
+      const intervalMs = Math.max(JITTER_INTERVAL_MS_MIN, JITTER_INTERVAL_DEVIATIONS * jitterMs);
+      this.#jitterIntervalEndsAtMs = (Math.floor(sentAtMs / intervalMs) + 1) * intervalMs;
       this.#bodyNormal = this.#delayRandom.normal();
       const spikes = this.#delayRandom.float() < spikeProbability;
       this.#spikeMs = spikes ? SPIKE_MS_MIN + this.#delayRandom.float() * (SPIKE_MS_MAX - SPIKE_MS_MIN) : 0;
     }
-    const bodyMedianMs = Math.min(jitterMs, oneWayMs * JITTER_SHARE_MAX) / BODY_DEVIATION;
-    return oneWayMs - bodyMedianMs + bodyMedianMs * Math.exp(BODY_SHAPE * this.#bodyNormal) + this.#spikeMs;
+    return jitteredDelayMs(this.#conditions, this.#bodyNormal) + this.#spikeMs;
   }
 
   /**
@@ -291,6 +288,20 @@ export class LinkModel {
     }
     return lostMs;
   }
+}
+
+/**
+ * A shifted log-normal delay with the median `oneWayMs` and the standard deviation `jitterMs`. Where the usual shape would need
+ * negative delays, the distribution starts at 0 and has a longer tail.
+ */
+function jitteredDelayMs({ oneWayMs, jitterMs }: LinkConditions, normal: number): number {
+  const bodyMedianMs = jitterMs / BODY_DEVIATION;
+  if (bodyMedianMs <= oneWayMs) {
+    return oneWayMs - bodyMedianMs + bodyMedianMs * Math.exp(BODY_SHAPE * normal);
+  }
+  // Solves (jitter / median)² = x (x - 1) for x = exp(shape²).
+  const shape = Math.sqrt(Math.log(0.5 + Math.hypot(0.5, jitterMs / oneWayMs)));
+  return Number.isFinite(shape) ? oneWayMs * Math.exp(shape * normal) : oneWayMs;
 }
 
 function lossLimitedBytesPerSecond({ lossPercent, lossModel = "tcp", oneWayMs }: LinkConditions): number {

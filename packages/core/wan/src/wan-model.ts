@@ -235,7 +235,7 @@ function undisturbedConditions(
 ): LinkConditions {
   return {
     oneWayMs: settings.rttMs / 2,
-    jitterMs: profile.jitterMs,
+    jitterMs: settings.jitterMs,
     serviceTimeMs: isAnswer ? profile.serviceTimeMs : 0,
     spikeProbability: settings.withinRegion ? 0 : profile.spikeProbability,
     lossPercent: settings.lossPercent,
