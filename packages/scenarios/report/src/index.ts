@@ -19,7 +19,7 @@ export { regionMap } from "./html/map-section.ts";
 export { renderReportPage } from "./html/report-page.ts";
 export { REPORT_STYLE } from "./html/style.ts";
 export { EPISODE_LAG_MS_MIN, SAMPLE_MS_LIVE, SAMPLE_MS_SIM, SATURATION } from "./limits.ts";
-export { isLinkAsConfigured, isLinkReal, linkToleranceMs } from "./links.ts";
+export { isLinkAsConfigured, isLinkReal, linkToleranceMs, linkToleranceText } from "./links.ts";
 export { renderMarkdown } from "./markdown.ts";
 export { type Metric, metricOf } from "./metric-of.ts";
 export {

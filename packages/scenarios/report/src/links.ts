@@ -2,9 +2,22 @@
 import { LINK_TOLERANCE_FRACTION, LINK_TOLERANCE_MS } from "./limits.ts";
 import type { LinkRow } from "./report.ts";
 
+/**
+ * Jitter is correlated in time, so all the round trips of a measurement may share one sample per direction. Those exceed this
+ * many standard deviations in under 2% of measurements, and a link is measured up to four times.
+ */
+const LINK_TOLERANCE_JITTER_DEVIATIONS = 5;
+
 /** How far the median of a link may be from what is configured, in ms. */
-export function linkToleranceMs(configuredRttMs: number): number {
-  return Math.max(LINK_TOLERANCE_MS, configuredRttMs * LINK_TOLERANCE_FRACTION);
+export function linkToleranceMs({ configuredRttMs, jitterMs = 0 }: LinkRow): number {
+  const steadyMs = Math.max(LINK_TOLERANCE_MS, configuredRttMs * LINK_TOLERANCE_FRACTION);
+  return steadyMs + LINK_TOLERANCE_JITTER_DEVIATIONS * jitterMs;
+}
+
+/** The tolerance of these links in words. */
+export function linkToleranceText(links: readonly LinkRow[]): string {
+  const hasJitter = links.some(({ jitterMs }) => jitterMs !== undefined);
+  return `max(1 ms, 2 %)${hasJitter ? ` + ${LINK_TOLERANCE_JITTER_DEVIATIONS} × jitter` : ""}`;
 }
 
 /** No delay is emulated on it: its round trip is that of the network itself. */
@@ -24,6 +37,6 @@ export function isLinkAsConfigured(link: LinkRow): boolean {
     return false;
   }
   const excessMs = measuredRttMs - configuredRttMs;
-  const toleranceMs = linkToleranceMs(configuredRttMs);
+  const toleranceMs = linkToleranceMs(link);
   return isLinkReal(link) || (excessMs >= -toleranceMs && excessMs <= toleranceMs + transmissionMs);
 }

@@ -80,6 +80,8 @@ const linkSchema = z
     measuredRttMs: ms.nullable(),
     /** For a low-bandwidth link: the transmission time that a round trip may add. */
     transmissionMs: ms.optional(),
+    /** For a link with more than the default jitter: the standard deviation of its one-way delay. */
+    jitterMs: ms.optional(),
     /** The fastest round trip in any attempt. Set only if the median is outside the tolerance. */
     fastestRttMs: ms.optional(),
     /** Of the recorded phases. Absent from the reports of earlier releases. */

@@ -1,6 +1,7 @@
 // Implements `kvorum links`: measures every link through the real data path, and checks it.
 
 import { ClusterConnections, type ClusterRecord, mustFindCluster, runningNodes } from "@kvorum/launchers";
+import { linkToleranceText } from "@kvorum/report";
 import type { Column } from "@kvorum/report/table";
 import { isLinkAsConfigured, type LinkRow, measureLinks } from "@kvorum/scenario";
 import type { CliContext } from "../../frame/cli-context.ts";
@@ -76,8 +77,8 @@ function formatLinks(rows: readonly CheckedLink[], paint: Paint): string {
   const off = rows.filter(({ ok }) => !ok).length;
   const verdict =
     off === 0
-      ? paint.good(`all ${rows.length} links are within max(1 ms, 2 %) of their round trip`)
-      : paint.bad(`${off} of ${rows.length} links are off by more than max(1 ms, 2 %), or do not respond`);
+      ? paint.good(`all ${rows.length} links are within ${linkToleranceText(rows)} of their round trip`)
+      : paint.bad(`${off} of ${rows.length} links are off by more than ${linkToleranceText(rows)}, or do not respond`);
   return `${formatTable(
     COLUMNS,
     rows.map((row) => formatRow(row, paint)),

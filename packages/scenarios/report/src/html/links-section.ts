@@ -2,7 +2,7 @@
 
 import { formatBytes, formatPercent } from "@kvorum/base";
 import { type Markup, markup, ScrollArea } from "@kvorum/drawing";
-import { isLinkAsConfigured } from "../links.ts";
+import { isLinkAsConfigured, linkToleranceText } from "../links.ts";
 import type { LinkRow, Report } from "../report.ts";
 import { metricValue } from "./metric.ts";
 
@@ -17,7 +17,7 @@ export function linksSection(report: Report): Markup | null {
   }
   const places = [...new Set(report.links.flatMap(({ from, to }) => [from, to]))];
   return markup`${trafficTable(report.links)}
-<p class="note">Round trips in ms through the real data path, from the datacenter on the left to the one above: the median before the load began, and below it what is configured. Tolerance: max(1 ms, 2 %).</p>
+<p class="note">Round trips in ms through the real data path, from the datacenter on the left to the one above: the median before the load began, and below it what is configured. Tolerance: ${linkToleranceText(report.links)}.</p>
 ${ScrollArea({
   name: "Links between datacenters",
   children: markup`<table class="matrix ${places.length > PLACES_ON_PAPER_MAX ? "wide" : ""}">

@@ -25,3 +25,10 @@ test("linksCheck: a link that is too fast fails, and is named before a noisy one
     detail: expect.stringContaining("a to c"),
   });
 });
+
+test("linksCheck: jitter widens the tolerance, and the check's name says so", () => {
+  const link = { from: "a", to: "b", configuredRttMs: 100, jitterMs: 10 };
+  const check = (measuredRttMs: number) => linksCheck([{ ...link, measuredRttMs }], { mode: "sim", busy: null });
+  expect(check(140)).toMatchObject({ ok: true, name: expect.stringContaining("+ 5 × jitter") });
+  expect(check(160).ok).toBe(false);
+});
