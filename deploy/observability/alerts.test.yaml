@@ -111,6 +111,9 @@ tests:
       # Ten minutes late on purpose.
       - { series: 'kvorum_applied_index{job="kvorum",instance="c"}', values: "0x9 90+100x20" }
       - { series: 'kvorum_held_entries{job="kvorum",instance="c"}', values: "90+100x9 1000x20" }
+      # Paused by a lag fault.
+      - { series: 'kvorum_applied_index{job="kvorum",instance="d"}', values: "0x30" }
+      - { series: 'kvorum_held_entries{job="kvorum",instance="d"}', values: "90+100x30" }
     alert_rule_test:
       - { alertname: KvorumReplicaBehind, eval_time: 5m, exp_alerts: [] }
       - alertname: KvorumReplicaBehind
