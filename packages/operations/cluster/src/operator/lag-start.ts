@@ -7,8 +7,8 @@ import { isVoter } from "@kvorum/raft";
 import { hasDelayBegun, isApplyPaused } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
 import { LAG_START_MS_MAX, POLL_INTERVAL_MS } from "../limits.ts";
-import { findNewest } from "../operator/find-newest.ts";
-import type { Operator } from "../operator/operator.ts";
+import { findNewest } from "./find-newest.ts";
+import type { Operator } from "./operator.ts";
 
 export interface LagStart {
   /** The cluster's commit index before the fault. */
