@@ -90,6 +90,7 @@ export class ClientOperations {
     const entry = await kv.get(keyFromText(act.key), { consistency: act.consistency });
     const toMs = this.#nowMs;
     const { datacenter, region, strong: isStrong } = entry.provenance;
+    // JSON cannot carry an infinite age, so the playground must not get one either.
     const ageMs = Number.isFinite(entry.provenance.ageMs) ? entry.provenance.ageMs : null;
     latencies.note(act.region, `${act.consistency}_read`, toMs - fromMs);
     onEvent({ kind: "path", id, atMs: toMs, legs: legsOfRead({ client: act.region, datacenter, fromMs, toMs }) });

@@ -78,6 +78,7 @@ export type ActionOutcome =
       readonly keyId: string;
       readonly datacenter: string;
       readonly region: string;
+      /** Null if unknown. */
       readonly ageMs: number | null;
       readonly isStrong: boolean;
     } & KeyVersion)
