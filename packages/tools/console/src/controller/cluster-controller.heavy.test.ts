@@ -1,3 +1,4 @@
+import { parseDatacenterId } from "@kvorum/base";
 import type { FaultAction } from "@kvorum/cluster";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset } from "@kvorum/wan";
@@ -9,6 +10,7 @@ import { ClusterController } from "./cluster-controller.ts";
 
 const VIRGINIA = "us-east4";
 const SINGAPORE = "asia-southeast1";
+const IN_SINGAPORE = [`${SINGAPORE}-a`, `${SINGAPORE}-b`].map(parseDatacenterId);
 
 /** A cluster on virtual time, with a controller and a subscriber. */
 async function onStage() {
@@ -241,4 +243,44 @@ test("controller: an idle cluster has no lag to show, and light traffic shows ha
   expect(busy.hasWrites).toBe(true);
   expect(busy.regions.find(({ region }) => region === SINGAPORE)?.lagMs).toBeCloseTo(221 / 2, -1);
   expect(new Set(busy.latencies.map(({ region }) => region)).size).toBe(3);
+});
+
+test("pause: the region's lag grows by the time since the first held write, and drops after the heal", async () => {
+  const { controller, cluster, until, events, scene, samples, inflict } = await onStage();
+  const lagMsAt = async (atMs: number) => {
+    const { regions } = await until(() => samples().find((sample) => sample.atMs >= atMs));
+    return regions.find(({ region }) => region === SINGAPORE)?.lagMs;
+  };
+  await cluster.inflict({ kind: "lag", datacenters: IN_SINGAPORE, lag: "pause" });
+  // An idle pause holds nothing, so its length is no lag.
+  expect(await lagMsAt(5_000)).toBeNull();
+  const { atMs } = controller.act({ kind: "traffic" });
+  for (const heldMs of [3_000, 20_000]) {
+    expect(await lagMsAt(atMs + heldMs)).toBeCloseTo(heldMs, -3);
+  }
+  expect(scene()?.regions.at(-1)).toMatchObject({
+    region: SINGAPORE,
+    delay: "pause",
+    lagEntries: expect.closeTo(0, -1),
+  });
+  expect(scene()?.datacenters.at(-1)).toMatchObject({ state: "up", ageMs: expect.closeTo(20_000, -3) });
+  await inflict({ kind: "lag", datacenters: IN_SINGAPORE, lag: null });
+  expect(await lagMsAt(controller.nowMs + 1_000)).toBeCloseTo(221 / 2, -1);
+  expect(events().filter(({ kind }) => kind === "broken" || kind === "healed")).toMatchObject([
+    { kind: "broken", says: "Singapore: replication paused" },
+    { kind: "healed" },
+  ]);
+});
+
+test("pause: a region has no delay while one of its datacenters follows, or while it is cut off", async () => {
+  const { controller, until, scene, inflict } = await onStage();
+  const delayAfter = async (action: FaultAction) => {
+    await inflict(action);
+    const atMs = controller.nowMs + 5_000;
+    return (await until(() => ((scene()?.atMs ?? 0) >= atMs ? scene() : undefined))).regions.at(-1)?.delay;
+  };
+  expect(await delayAfter({ kind: "lag", datacenters: IN_SINGAPORE.slice(0, 1), lag: "pause" })).toBeUndefined();
+  expect(await delayAfter({ kind: "lag", datacenters: IN_SINGAPORE.slice(1), lag: 2_000 })).toBe(2_000);
+  expect(await delayAfter({ kind: "lag", datacenters: IN_SINGAPORE, lag: "pause" })).toBe("pause");
+  expect(await delayAfter({ kind: "partition", a: SINGAPORE, b: null, oneWay: false })).toBeUndefined();
 });

@@ -1,5 +1,6 @@
 // Derives events from two consecutive scenes, so that faults injected with `kvorum fault` appear too.
 import { describeLinkChange } from "@kvorum/cluster/faults";
+import { lagFaultsOf } from "../protocol/lag-faults.ts";
 import { isStarting, type Scene, type SceneDatacenter } from "../protocol/scene.ts";
 import type { Event } from "../protocol/update.ts";
 
@@ -44,14 +45,19 @@ function leadershipEvents(before: Scene | null, { atMs, leader, term, epoch, pri
   ];
 }
 
-function conditionsOf({ links, datacenters }: Scene): readonly Condition[] {
+function conditionsOf(scene: Scene): readonly Condition[] {
   return [
-    ...links.map((change) => ({
+    ...scene.links.map((change) => ({
       id: `link ${JSON.stringify(change)}`,
       says: describeLinkChange(change),
       places: change.to === null ? [change.from] : [change.from, change.to],
     })),
-    ...datacenters.flatMap(conditionsAt),
+    ...scene.datacenters.flatMap(conditionsAt),
+    ...lagFaultsOf(scene).map((fault) => ({
+      id: `lag ${fault.description}`,
+      says: fault.description,
+      places: fault.datacenters,
+    })),
   ];
 }
 

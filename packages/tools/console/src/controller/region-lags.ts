@@ -1,6 +1,7 @@
 // The replication lag of each region for the chart: from the commit of its latest entry until it was applied there. A node's status
 // cannot tell that, since a replica knows nothing of the entries that are still on the link.
 import type { Cluster, ClusterNodeStatus, ClusterStatus } from "@kvorum/cluster";
+import { isApplyPaused } from "@kvorum/replica";
 import { LAG_SHOWN_MS } from "./limits.ts";
 
 export class RegionLags {
@@ -59,12 +60,9 @@ export class RegionLags {
 }
 
 /** A backlog's age omits the deliberate delay, and the traces of an entry may be gone when a long one ends. */
-function knownLagMsOf({
-  backlogAgeMs,
-  silenceMs,
-  heldEntries,
-  replicationDelayMs = 0,
-}: ClusterNodeStatus): number | null {
-  const ageMs = backlogAgeMs ?? silenceMs;
-  return heldEntries ? Math.max(ageMs ?? 0, replicationDelayMs) : ageMs;
+function knownLagMsOf(node: ClusterNodeStatus): number | null {
+  const ageMs = node.backlogAgeMs ?? node.silenceMs;
+  // A pause has no length of its own, so the age of the state stands in for that of the oldest held entry.
+  const heldMs = isApplyPaused(node) ? node.freshnessAgeMs : node.replicationDelayMs;
+  return node.heldEntries ? Math.max(ageMs ?? 0, heldMs ?? 0) : ageMs;
 }

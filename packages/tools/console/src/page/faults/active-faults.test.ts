@@ -40,3 +40,16 @@ test("healAll: a diverged datacenter is not wiped as a side effect", () => {
   expect(broken).toHaveLength(1);
   expect(healAll(broken)).toEqual([]);
 });
+
+test("activeFaults: a lag is healed where it is, and by healAll", () => {
+  const broken = activeFaults({ ...SCENE, datacenters: change("europe-west3-b", { lag: "pause" }) });
+  expect(broken.map(({ remedy }) => remedy?.action)).toEqual([
+    { kind: "lag", datacenters: ["europe-west3-b"], lag: null },
+  ]);
+  expect(healAll(broken)).toEqual([{ kind: "heal", a: null, b: null }]);
+});
+
+test("healAll: a datacenter that is down does not return with a lag", () => {
+  const broken = activeFaults({ ...SCENE, datacenters: change("europe-west3-b", { state: "gone" }) });
+  expect(healAll(broken).map(({ kind }) => kind)).toEqual(["heal", "restart"]);
+});

@@ -95,3 +95,17 @@ test("menuOf: of two regions, only a primary one that is down is asserted to be"
   expect(forcedWith("gone")).toMatchObject({ primaryDown: true });
   expect(forcedWith("silent")).not.toHaveProperty("primaryDown");
 });
+
+test("menuOf: learners can get a lag and lose it, and voters cannot get one", () => {
+  const lagsOffered = (target: Target, scene: Scene) =>
+    menuOf(target, scene, TOPOLOGY)
+      .flatMap(({ choices }) => choices)
+      .flatMap(({ action }) => (action.kind === "lag" ? [action.lag] : []));
+  const paused: Scene = { ...SCENE, datacenters: SCENE.datacenters.map((one) => ({ ...one, lag: "pause" })) };
+  for (const target of [datacenter("europe-west3-b"), { kind: "region", region: frankfurt } as const]) {
+    expect(lagsOffered(target, SCENE)).toEqual([2_000, 10_000, "pause"]);
+    expect(lagsOffered(target, paused)).toEqual([2_000, 10_000, "pause", null]);
+  }
+  expect(lagsOffered(datacenter("us-east4-b"), SCENE)).toEqual([]);
+  expect(lagsOffered({ kind: "region", region: virginia }, SCENE)).toEqual([]);
+});

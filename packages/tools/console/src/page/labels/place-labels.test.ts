@@ -32,7 +32,7 @@ test("headlineOf: a leader without the region lease takes no writes", () => {
 
 test("behindOf: a deliberate delay is named, unless the region is further behind", () => {
   const labelAt = (ageMs: number) =>
-    behindOf({ ...SCENE, regions: SCENE.regions.map((one) => ({ ...one, ageMs, delayMs: 8_000 })) }, "asia-southeast1");
+    behindOf({ ...SCENE, regions: SCENE.regions.map((one) => ({ ...one, ageMs, delay: 8_000 })) }, "asia-southeast1");
   expect(labelAt(8_300)).toEqual({ description: expect.stringMatching(/^8.* s late on purpose$/), isMuch: false });
   expect(labelAt(12_000)).toEqual({ description: expect.stringMatching(/^age ≤12/), isMuch: true });
 });
@@ -62,4 +62,13 @@ test("headlineOf: a voter that does not answer may be the leader, so no outage i
   const scene: Scene = { ...SCENE, leader: null, datacenters };
   expect(headlineOf(scene)).toBe("No leader is known: a voter in Virginia does not answer.");
   expect(behindOf(scene, "us-east4").description).toBe("leader unknown");
+});
+
+test.for([0, 60_000, null])("headlineOf: a paused region of age %s neither follows nor falls behind", (ageMs) => {
+  const regions = SCENE.regions.map((one) =>
+    one.region === "asia-southeast1" ? ({ ...one, ageMs, delay: "pause" } as const) : one,
+  );
+  const scene = { ...SCENE, regions };
+  expect(headlineOf(scene)).toBe("Virginia takes the writes, Frankfurt follows. Replication is paused in Singapore.");
+  expect(behindOf(scene, "asia-southeast1")).toEqual({ description: "replication paused", isMuch: false });
 });

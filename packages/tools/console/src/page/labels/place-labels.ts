@@ -2,6 +2,7 @@
 
 import { formatList, formatRoughMs } from "@kvorum/base";
 import { placeOf, type Topology } from "@kvorum/wan";
+import { describeLag } from "../../protocol/lag-faults.ts";
 import { isStarting, type Role, type Scene, type SceneDatacenter } from "../../protocol/scene.ts";
 
 export const ROLE_LABELS: Readonly<Record<Role, string>> = {
@@ -56,11 +57,14 @@ export function behindOf(scene: Scene, region: string): Behind {
       ? { description: hasSilentVoter(scene) ? "leader unknown" : "no leader", isMuch: true }
       : { description: scene.isFenced ? "refuses writes" : "takes the writes", isMuch: scene.isFenced };
   }
+  if (found?.delay === "pause") {
+    return { description: describeLag(found.delay), isMuch: false };
+  }
   if (found === undefined || found.ageMs === null) {
     return { description: "lag unknown", isMuch: true };
   }
-  if (found.delayMs !== undefined && found.ageMs < found.delayMs + DELAY_EXCESS_MS_MUCH) {
-    return { description: `${formatRoughMs(found.delayMs)} late on purpose`, isMuch: false };
+  if (found.delay !== undefined && found.ageMs < found.delay + DELAY_EXCESS_MS_MUCH) {
+    return { description: `${formatRoughMs(found.delay)} late on purpose`, isMuch: false };
   }
   if (found.ageMs >= 1) {
     return { description: `age ≤${formatRoughMs(found.ageMs)}`, isMuch: found.ageMs >= BEHIND_MS_MUCH };
@@ -96,11 +100,13 @@ export function headlineOf(scene: Scene | null): string {
   const served = others.filter((region) =>
     scene.datacenters.some((one) => one.region === region && one.state !== "starting"),
   );
-  const following = served.filter((region) => !behindOf(scene, region).isMuch).map(placeOf);
+  const paused = served.filter((region) => scene.regions.some((one) => one.region === region && one.delay === "pause"));
+  const following = served.filter((region) => !paused.includes(region) && !behindOf(scene, region).isMuch).map(placeOf);
   const lost = served.filter((region) => behindOf(scene, region).isMuch).map(placeOf);
   const sentences = [
     `${primary} takes the writes${following.length === 0 ? "" : `, ${formatList(following)} follow${following.length === 1 ? "s" : ""}`}.`,
     ...(lost.length === 0 ? [] : [`${formatList(lost)} ${lost.length === 1 ? "falls" : "fall"} behind.`]),
+    ...(paused.length === 0 ? [] : [`Replication is paused in ${formatList(paused.map(placeOf))}.`]),
   ];
   return sentences.join(" ");
 }

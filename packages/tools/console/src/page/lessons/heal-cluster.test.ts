@@ -25,3 +25,13 @@ test("healing: a healthy cluster needs no action", () => {
   expect(isHealthy(scene)).toBe(true);
   expect(healingActions(scene)).toEqual([]);
 });
+
+test("healing: a lag is a fault, so that no lesson starts with a paused region", () => {
+  const scene = {
+    datacenters: [{ ...datacenter("local-a", "up"), lag: "pause" } as const],
+    links: [],
+    leader: "local-a",
+  };
+  expect(isHealthy(scene)).toBe(false);
+  expect(healingActions(scene)).toEqual([{ kind: "heal", a: null, b: null }]);
+});

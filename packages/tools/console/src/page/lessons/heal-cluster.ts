@@ -12,7 +12,9 @@ export function healingActions({ datacenters, links }: Pick<Scene, "datacenters"
   const paused = those("paused");
   const gone = those("gone");
   const actions: FaultAction[] = [];
-  if (links.length > 0 || datacenters.some(({ flushMs }) => flushMs !== null)) {
+  const hasFault = datacenters.some(({ flushMs, lag }) => flushMs !== null || lag !== undefined);
+  // A stopped process does not report its lag.
+  if (links.length > 0 || hasFault || paused.length > 0 || gone.length > 0) {
     actions.push({ kind: "heal", a: null, b: null });
   }
   if (paused.length > 0) {
@@ -25,7 +27,9 @@ export function healingActions({ datacenters, links }: Pick<Scene, "datacenters"
 }
 
 export function isHealthy({ datacenters, links, leader }: Pick<Scene, "datacenters" | "links" | "leader">): boolean {
-  return leader !== null && links.length === 0 && datacenters.every(({ state }) => state === "up");
+  return (
+    leader !== null && links.length === 0 && datacenters.every(({ state, lag }) => state === "up" && lag === undefined)
+  );
 }
 
 /** Starts healing the current faults; recovery takes some time. */

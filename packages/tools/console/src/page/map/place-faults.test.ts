@@ -17,6 +17,11 @@ test("linkFaultAt: slow or lossy links are weak", () => {
 
 test("describeConditions: a slow disk and degraded links are listed after the state", () => {
   const [, voter] = SCENE.datacenters;
-  const scene = { links: [{ ...ALONE, rttMs: 300 }] };
+  const scene = { ...SCENE, links: [{ ...ALONE, rttMs: 300 }] };
   expect(voter && describeConditions({ ...voter, flushMs: 200 }, scene)).toBe("up, degraded links, slow disk");
+});
+
+test("describeConditions: a lag is no condition in the primary region", () => {
+  const conditions = SCENE.datacenters.map((one) => describeConditions({ ...one, lag: "pause" }, SCENE));
+  expect([conditions[0], conditions.at(-1)]).toEqual(["up", "up, replication paused"]);
 });

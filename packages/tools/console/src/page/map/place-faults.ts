@@ -1,4 +1,5 @@
-// The link and disk faults of a datacenter or region, which its state does not show.
+// The link, disk and lag faults of a datacenter or region, which its state does not show.
+import { describeLag } from "../../protocol/lag-faults.ts";
 import type { Scene, SceneDatacenter } from "../../protocol/scene.ts";
 import { STATE_LABELS } from "../labels/place-labels.ts";
 
@@ -18,13 +19,14 @@ const FAULT_LABELS = { cut: "cut off", weak: "degraded links" } as const;
 
 /** A datacenter's current conditions, such as "up, slow disk". */
 export function describeConditions(
-  { datacenter, state, flushMs }: SceneDatacenter,
-  scene: Pick<Scene, "links">,
+  { datacenter, region, state, flushMs, lag }: SceneDatacenter,
+  scene: Pick<Scene, "links" | "primaryRegion">,
 ): string {
   const fault = linkFaultAt(scene, datacenter);
   return [
     STATE_LABELS[state],
     ...(fault === null ? [] : [FAULT_LABELS[fault]]),
     ...(flushMs === null ? [] : ["slow disk"]),
+    ...(lag !== undefined && region !== scene.primaryRegion ? [describeLag(lag)] : []),
   ].join(", ");
 }

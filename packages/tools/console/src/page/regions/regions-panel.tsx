@@ -38,7 +38,7 @@ interface RegionTableProps {
 
 function RegionTable({ region, scene, lagMs }: RegionTableProps) {
   const { description, isMuch } = behindOf(scene, region);
-  const isDelayed = scene.regions.some((it) => it.region === region && it.delayMs !== undefined);
+  const isDelayed = scene.regions.some((it) => it.region === region && it.delay !== undefined);
   const showsLag = lagMs !== null && !isMuch && !isDelayed && region !== scene.primaryRegion;
   return (
     <table>
