@@ -1,10 +1,11 @@
-// Drives the playground with drawn writes, reads, faults, failovers and rewinds, and compares the text that the page renders with
+// Drives the playground with drawn writes, reads, faults, lags, failovers and rewinds, and compares the text that the page renders with
 // an oracle. The oracle knows no versionstamps or epochs: each value is written once, and after a failover it asks the new leader
 // which of them remains. KVORUM_PLAYGROUND_SEEDS=1..200 draws more.
 import { join } from "node:path";
 import { createPrng, type Prng, parseDatacenterId, parseRegion } from "@kvorum/base";
 import type { FaultAction } from "@kvorum/cluster";
 import { seedsOf } from "@kvorum/runtime/testing";
+import { type InjectedLag, placeOf } from "@kvorum/wan";
 import { type FunctionComponent, h } from "preact";
 import { renderToString } from "preact-render-to-string";
 import { runnerImport } from "vite";
@@ -13,7 +14,9 @@ import { Playback } from "../../playground/playback.ts";
 import type { Command } from "../../protocol/channel.ts";
 import type { Update } from "../../protocol/update.ts";
 import type { ReadLevel, UserAction } from "../../protocol/user-action.ts";
+import { activeFaults } from "../faults/active-faults.ts";
 import { type ActionRecord, Model } from "../model.ts";
+import { headlineOf } from "./place-labels.ts";
 
 const ClientsPanel = await importPanel("../clients/clients-panel.tsx", "ClientsPanel");
 const TracePanel = await importPanel("../trace/trace-panel.tsx", "TracePanel");
@@ -47,7 +50,9 @@ interface Oracle {
   head: string;
   /** The values that any read has returned. */
   readonly seen: Set<string>;
-  /** Infinity during a fault. */
+  /** By region. It holds back the writes that were sent after `sinceMs`. */
+  readonly lags: Map<string, { readonly lag: InjectedLag; sinceMs: number }>;
+  /** Infinity during a fault other than a lag, which keeps no client from the leader. */
   healthySinceMs: number;
   lastRead: { readonly value: string; readonly atMs: number } | null;
 }
@@ -167,18 +172,39 @@ async function write(session: Session, oracle: Oracle, region: string): Promise<
 }
 
 async function read(session: Session, oracle: Oracle, region: string, consistency: ReadLevel): Promise<void> {
+  const sentAtMs = session.nowMs;
   const { outcome, atMs } = await session.perform({ kind: "get", client: "b", region, key: KEY, consistency });
   oracle.lastRead = outcome.kind === "read" ? { value: outcome.value ?? NOTHING, atMs } : null;
-  if (oracle.lastRead !== null) {
-    oracle.seen.add(oracle.lastRead.value);
+  if (outcome.kind === "read") {
+    const value = outcome.value ?? NOTHING;
+    oracle.seen.add(value);
+    if (!outcome.isStrong) {
+      checkAge(oracle, value, { sentAtMs, ageMs: outcome.ageMs });
+    }
+    if (consistency === "eventual" && outcome.region !== session.primary) {
+      checkHeld(oracle, value, outcome.region);
+    }
     // Time for a round trip to the leader.
     await session.pass(20);
   }
 }
 
+async function changeLag(session: Session, oracle: Oracle, region: string, lag: InjectedLag | null): Promise<void> {
+  const datacenters = session.datacentersOf((one) => one.region === region);
+  expect(await session.inflict({ kind: "lag", datacenters, lag })).toMatchObject({ outcome: { kind: "done" } });
+  if (lag === null) {
+    oracle.lags.delete(region);
+  } else {
+    oracle.lags.set(region, { lag, sinceMs: session.nowMs });
+  }
+  await session.pass(POLL_MS);
+}
+
 async function heal(session: Session, oracle: Oracle): Promise<void> {
   await session.pass(POLL_MS);
   await session.inflict({ kind: "heal", a: null, b: null });
+  oracle.lags.clear();
+  await session.pass(POLL_MS);
   const datacenters = session.datacentersOf(({ state }) => state === "gone");
   if (datacenters.length > 0) {
     await session.inflict({ kind: "restart", datacenters, stopFirst: false });
@@ -199,6 +225,10 @@ async function failOver(session: Session, oracle: Oracle, to: string, force: boo
   }
   oracle.head = (oracle.lastRead as NonNullable<Oracle["lastRead"]>).value;
   await session.pass(POLL_MS);
+  // The entry of a new configuration releases all writes before it.
+  for (const held of oracle.lags.values()) {
+    held.sinceMs = session.nowMs;
+  }
 }
 
 function drawFault(session: Session, random: Prng): FaultAction {
@@ -221,9 +251,11 @@ async function step(session: Session, oracle: Oracle, random: Prng): Promise<voi
   const draw = random.float();
   if (draw < 0.3) {
     await write(session, oracle, region);
-  } else if (draw < 0.65) {
+  } else if (draw < 0.6) {
     await read(session, oracle, region, pick(random, ["eventual", "eventual", "session", "strong"]));
-  } else if (draw < 0.77) {
+  } else if (draw < 0.7) {
+    await changeLag(session, oracle, other, pick(random, ["pause", "pause", 500, 2_000, null]));
+  } else if (draw < 0.79) {
     oracle.healthySinceMs = Infinity;
     await session.inflict(drawFault(session, random));
   } else if (draw < 0.87) {
@@ -244,6 +276,46 @@ function textOf(html: string): string {
     .replace(/<[^>]*>/g, " ")
     .replace(/\s+/g, " ")
     .trim();
+}
+
+/** A read's age is an upper bound: it has every write that was acknowledged longer ago. */
+function checkAge(
+  oracle: Oracle,
+  value: string,
+  { sentAtMs, ageMs }: { sentAtMs: number; ageMs: number | null },
+): void {
+  for (const missed of writesAfter(oracle, value) ?? []) {
+    const missedForMs = sentAtMs - (oracle.writes.get(missed)?.acknowledgedAtMs ?? Infinity);
+    expect(ageMs ?? Infinity, `the age of ${value}, without ${missed}`).toBeGreaterThanOrEqual(missedForMs);
+  }
+}
+
+/** A paused region shows no write that was sent during the pause. */
+function checkHeld({ lags, writes }: Oracle, value: string, region: string): void {
+  const held = lags.get(region);
+  if (held?.lag === "pause") {
+    expect(writes.get(value)?.sentAtMs ?? 0, `${value} in ${region}`).toBeLessThan(held.sinceMs);
+  }
+}
+
+function checkLags(session: Session, { lags, healthySinceMs }: Oracle): void {
+  const scene = session.model.scene.value;
+  const running = [...lags].filter(
+    ([region]) => session.datacentersOf((one) => one.region === region && one.state !== "gone").length > 0,
+  );
+  const expected = running.map(([region, { lag }]) => {
+    const amount = lag === "pause" ? "paused" : `delayed by ${lag < 1_000 ? `${lag} ms` : `${lag / 1_000} s`}`;
+    return `${placeOf(region)}: replication ${amount}${region === session.primary ? " (no effect while primary)" : ""}`;
+  });
+  const listed = (scene === null ? [] : activeFaults(scene)).filter(({ remedy }) => remedy?.action.kind === "lag");
+  expect(listed.map(({ description }) => description).toSorted()).toEqual(expected.toSorted());
+  const headline = headlineOf(scene);
+  for (const region of REGIONS) {
+    const isPaused = lags.get(region)?.lag === "pause" && region !== session.primary;
+    // Another fault may be the greater problem.
+    const allowed = isPaused && healthySinceMs > session.nowMs ? [true, false] : [isPaused];
+    expect(allowed, headline).toContain(new RegExp(`paused in .*${placeOf(region)}`).test(headline));
+  }
 }
 
 function check({ model, nowMs }: Session, oracle: Oracle): void {
@@ -296,7 +368,14 @@ test.for(seedsOf("KVORUM_PLAYGROUND_SEEDS", "1..3"))("playground, seed %i: every
   await session.send({ kind: "open", moment: { topology: "deploy", seed, acts: [], atMs: 0 } });
   await session.perform({ kind: "watch", key: KEY });
   await session.pass(1_000);
-  let oracle: Oracle = { writes: new Map(), head: NOTHING, seen: new Set(), healthySinceMs: 0, lastRead: null };
+  let oracle: Oracle = {
+    writes: new Map(),
+    head: NOTHING,
+    seen: new Set(),
+    lags: new Map(),
+    healthySinceMs: 0,
+    lastRead: null,
+  };
   let past: readonly { readonly atMs: number; readonly oracle: Oracle }[] = [];
   for (let i = 0; i < STEPS; i++) {
     if (past.length > 0 && random.float() < 0.06) {
@@ -310,6 +389,7 @@ test.for(seedsOf("KVORUM_PLAYGROUND_SEEDS", "1..3"))("playground, seed %i: every
       await step(session, oracle, random);
     }
     check(session, oracle);
+    checkLags(session, oracle);
     past = [...past, { atMs: session.nowMs, oracle: structuredClone(oracle) }];
     // A rewind to this moment must not replay the next action.
     await session.pass(1);
