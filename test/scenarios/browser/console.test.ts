@@ -3,6 +3,7 @@ import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { firstLine, type UpDocument, Workplace } from "../../support/kvorum.ts";
 import { expectResultsInWindow } from "./laptop-page.ts";
+import { readFreshAfterHeal, readStaleInPause } from "./paused-region.ts";
 
 /** Set by tools/test-browser.mjs. */
 const CHROMIUM = process.env.KVORUM_BROWSER ?? "/usr/bin/chromium";
@@ -62,6 +63,17 @@ test("console: a partition made with the mouse is visible to the CLI, and a CLI 
   await page.getByRole("button", { name: /^Heal: / }).waitFor();
   expect((await workplace.run("status")).stdout).toContain("asia-southeast1 is cut off");
   await workplace.run("fault", "heal");
+  await page.getByRole("button", { name: /^Heal: / }).waitFor({ state: "detached" });
+});
+
+test("console: a region paused with the mouse serves stale reads until it is healed", async () => {
+  await readStaleInPause(page);
+  await readFreshAfterHeal(page);
+});
+
+test("console: a lag from the CLI is listed, and the page's Heal ends it", async () => {
+  await workplace.run("fault", "lag", "Singapore", "2s");
+  await page.getByRole("button", { name: "Heal: Singapore: replication delayed by 2 s" }).click();
   await page.getByRole("button", { name: /^Heal: / }).waitFor({ state: "detached" });
 });
 

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { RECORDING_MS_MAX } from "../../../packages/tools/console/src/playground/limits.ts";
 import { valueOfFragment } from "../../../packages/tools/console/src/playground/link.ts";
 import { type BuiltPlayground, servePlayground } from "./built-playground.ts";
+import { readFreshAfterHeal, readStaleInPause } from "./paused-region.ts";
 import { openSession, untilReplayed } from "./recorded-session.ts";
 
 const PHONE = { width: 390, height: 844 };
@@ -28,8 +29,21 @@ function clickWrite(page: Page): Promise<void> {
 }
 
 async function pause(page: Page): Promise<void> {
-  await page.getByRole("button", { name: "Pause" }).click();
+  await page.getByRole("button", { name: "❚❚ Pause" }).click();
   await page.getByRole("button", { name: "Play" }).waitFor();
+}
+
+function momentInAddress(page: Page): Promise<unknown> {
+  return valueOfFragment(new URL(page.url()).hash.slice(1)).catch(() => null);
+}
+
+/** Waits until the address holds the present moment, and then until it is replayed. @returns that moment */
+async function reload(page: Page): Promise<number> {
+  const atMs = Number(await page.getByRole("slider").inputValue());
+  await expect.poll(() => momentInAddress(page), { timeout: 30_000 }).toMatchObject({ atMs: expect.closeTo(atMs, 1) });
+  await page.reload();
+  await untilReplayed(page);
+  return atMs;
 }
 
 /** Above the playback controls, which a phone keeps at its lower edge. */
@@ -49,6 +63,18 @@ test("session: the first Write shows its stale read, also on a slow device", asy
   }
 });
 
+test("session: a paused region serves stale reads, also after a reload, until it is healed", async () => {
+  await using page = await openFresh();
+  await readStaleInPause(page);
+  await pause(page);
+  const stateOf = () => page.locator(".timeline-hash, .clients-answer, .faults-remedies").allTextContents();
+  const paused = await stateOf();
+  await reload(page);
+  expect(await stateOf()).toEqual(paused);
+  await page.getByRole("button", { name: "Play" }).click();
+  await readFreshAfterHeal(page);
+});
+
 test("session: a reload reaches the same moment, and Back undoes a Reset to other regions", async () => {
   await using page = await openFresh();
   await clickWrite(page);
@@ -56,19 +82,15 @@ test("session: a reload reaches the same moment, and Back undoes a Reset to othe
   await pause(page);
   const stateOf = () => page.locator(".timeline-moment, .timeline-hash, .clients-answer").allTextContents();
   const paused = await stateOf();
-  const atMs = Number(await page.getByRole("slider").inputValue());
-  const momentInAddress = () => valueOfFragment(new URL(page.url()).hash.slice(1)).catch(() => null);
-  await expect.poll(momentInAddress, { timeout: 30_000 }).toMatchObject({ atMs: expect.closeTo(atMs, 1) });
-  await page.reload();
-  await untilReplayed(page);
+  const atMs = await reload(page);
   expect(await stateOf()).toEqual(paused);
 
   // The actions after a rewind stay in the address.
   await page.getByRole("slider").press("Home");
   const acts = [{ act: { kind: "watch" } }, { act: { kind: "set" } }];
-  await expect.poll(momentInAddress, { timeout: 30_000 }).toMatchObject({ atMs: 0, acts });
+  await expect.poll(() => momentInAddress(page), { timeout: 30_000 }).toMatchObject({ atMs: 0, acts });
   await page.getByRole("slider").press("End");
-  await expect.poll(momentInAddress, { timeout: 30_000 }).toMatchObject({ atMs: expect.closeTo(atMs, 1) });
+  await expect.poll(() => momentInAddress(page), { timeout: 30_000 }).toMatchObject({ atMs: expect.closeTo(atMs, 1) });
 
   await page.getByRole("button", { name: "A stale read" }).click();
   await page.getByLabel("Regions", { exact: true }).fill("Ireland, Atlantis");
@@ -79,7 +101,9 @@ test("session: a reload reaches the same moment, and Back undoes a Reset to othe
   await page.getByRole("heading", { name: "Ireland takes the writes, Mumbai follows." }).waitFor();
   // The lesson has ended with its cluster.
   await page.getByText("Six short lessons").waitFor();
-  await expect.poll(momentInAddress, { timeout: 30_000 }).toMatchObject({ topology: "Ireland, Mumbai", acts: [] });
+  await expect
+    .poll(() => momentInAddress(page), { timeout: 30_000 })
+    .toMatchObject({ topology: "Ireland, Mumbai", acts: [] });
   await page.goBack();
   await page.getByText("It missed hello").waitFor();
 });
