@@ -157,6 +157,24 @@ for (const runtime of RUNTIMES) {
     expect(warnings).not.toMatch(/share|real time/);
   });
 
+  test(`on ${runtime}: a broadcast does not wait for a slow link that was healed`, async () => {
+    using project = projectOn(runtime, {
+      "app.ts": `${LOG} export const call = () => {}; export const channel = new BroadcastChannel("c");
+        channel.onmessage = ({ data }) => log([Date.now() - data]);`,
+      "load.ts": script(
+        `${APPLICATION} duration: "5s", workloads: [work("call"), work("call", ASIA)]`,
+        `async ({ app, inflict, nowMs, until }) => {
+          await inflict({ kind: "slow-link", a: ASIA, rttMs: 60_000 });
+          app.channel.postMessage(Date.now());
+          await until(nowMs() + 900);
+          await inflict({ kind: "heal" });
+          app.channel.postMessage(Date.now());
+        }`,
+      ),
+    });
+    expect((await run(project)).logged).toEqual([[expect.closeTo(1_000, -1)], [expect.closeTo(111, -1)]]);
+  });
+
   test(`on ${runtime}: a script that extends another script gets no warning about shared memory`, async () => {
     using project = projectOn(runtime, {
       "base.ts": script('workloads: [US, ASIA].map((region) => work("read", region, (kv) => kv.get(["a"])))'),

@@ -3,6 +3,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import type { Cluster } from "@kvorum/cluster";
 import { conditionsBetween, WanModel } from "@kvorum/wan";
 import { outsideScript } from "./context.ts";
+import { LINK_LOOK_INTERVAL_MS } from "./limits.ts";
 import type { ScriptHost } from "./script-host.ts";
 
 class Channel extends EventTarget {
@@ -75,11 +76,20 @@ export class BroadcastChannels {
     const deliver = async (receiver: Channel, previous: Promise<void> | undefined): Promise<void> => {
       const sentAtMs = clock.nowMs();
       await this.#refreshFaults();
-      const { oneWayMs, partitioned } =
+      const conditions = (): ReturnType<typeof conditionsBetween> =>
         receiver.region === sender.region
           ? { oneWayMs: 0, partitioned: false }
           : conditionsBetween(this.#wan, topology, { from: sender.region, to: receiver.region });
-      await this.#host.serve(() => Promise.all([previous, clock.sleepUntil(sentAtMs + oneWayMs, this.#ended)]));
+      const { partitioned } = conditions();
+      const travel = async (): Promise<void> => {
+        // A slow link may be healed meanwhile.
+        while (!this.#ended.aborted && sentAtMs + conditions().oneWayMs > clock.nowMs() + LINK_LOOK_INTERVAL_MS) {
+          await clock.sleepUntil(clock.nowMs() + LINK_LOOK_INTERVAL_MS, this.#ended);
+          await this.#refreshFaults();
+        }
+        await clock.sleepUntil(sentAtMs + conditions().oneWayMs, this.#ended);
+      };
+      await this.#host.serve(() => Promise.all([previous, travel()]));
       if (!partitioned && !this.#ended.aborted && channels.has(receiver)) {
         receiver.receive(structuredClone(message));
       }

@@ -41,3 +41,6 @@ export const EXCEPTION_TEXT_CHARS_MAX = 500;
 
 /** The virtual time of a call on a private ":memory:" store. If it took none, a loop of such calls would stop the clock. */
 export const PRIVATE_CALL_MS = 0.1;
+
+/** How often a broadcast in flight looks whether its link has changed, in ms: longer than any link without a fault takes. */
+export const LINK_LOOK_INTERVAL_MS = 250;

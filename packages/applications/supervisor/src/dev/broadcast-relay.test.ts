@@ -34,3 +34,13 @@ test("broadcast: a partition drops messages", async () => {
     "asia-southeast1",
   ]);
 });
+
+test("broadcast: a heal ends the delay of a message in flight", async () => {
+  const links = [[{ from: "europe-west3", to: null, bothWays: true, rttMs: 60_000 }], []];
+  const relay = new BroadcastRelay({
+    topology: loadTopology("/", "deploy"),
+    links: async () => ({ enabled: true, active: links.shift() ?? [] }),
+  });
+  await new Promise<void>((resolve) => relay.send({ from: "us-east4", to: "europe-west3" }, resolve));
+  expect(links).toEqual([]);
+});

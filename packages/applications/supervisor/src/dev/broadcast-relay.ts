@@ -3,6 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Cluster } from "@kvorum/cluster";
 import { conditionsBetween, type Topology, WanModel } from "@kvorum/wan";
 import { cached } from "./cached.ts";
+import { CLUSTER_STATE_AGE_MS_MAX } from "./limits.ts";
 
 interface Link {
   readonly from: string;
@@ -32,12 +33,18 @@ export class BroadcastRelay {
     const sentAtMs = performance.now();
     const name = `${link.from}>${link.to}`;
     const delivery = Promise.all([this.#wan(), this.#lastDelivery.get(name)]).then(async ([wan]) => {
-      const { oneWayMs, partitioned } = conditionsBetween(wan, this.#topology, link);
-      const leftMs = sentAtMs + oneWayMs - performance.now();
-      if (!partitioned) {
-        await (leftMs > 0 ? delay(leftMs) : undefined);
-        deliver();
+      const conditions = (): ReturnType<typeof conditionsBetween> => conditionsBetween(wan, this.#topology, link);
+      const leftMs = (): number => sentAtMs + conditions().oneWayMs - performance.now();
+      if (conditions().partitioned) {
+        return;
       }
+      // A slow link may be healed meanwhile.
+      while (leftMs() > CLUSTER_STATE_AGE_MS_MAX) {
+        await delay(CLUSTER_STATE_AGE_MS_MAX);
+        await this.#wan();
+      }
+      await (leftMs() > 0 ? delay(leftMs()) : undefined);
+      deliver();
     });
     this.#lastDelivery.set(name, delivery);
   }
