@@ -209,7 +209,8 @@ export async function readDatacenterStatuses(all: readonly StartedDatacenter[]):
   const answers = await Promise.all(
     all.map(async (started): Promise<DatacenterStatus> => {
       const { datacenter, region } = started;
-      const container = await started.state();
+      // A container that was removed has no state.
+      const container = await started.state().catch((): ContainerState => "stopped");
       return { datacenter, region, container, node: container === "running" ? await started.ownStatus() : null };
     }),
   );
