@@ -58,6 +58,9 @@ test("fault lag: a paused region is stale and ready, serves all else, and is nam
   const named = /paused replication in ap-south-1-a, ap-south-1-b.*kvorum fault heal/s;
   expect((await place.run("status")).stdout).toMatch(named);
   expect((await place.run("doctor")).stdout).toMatch(named);
+  expect((await place.run("fault", "resume", "Mumbai")).stdout).toMatch(named);
+  await place.json("fault", "partition", "Mumbai");
+  expect((await place.run("status")).stdout).toMatch(named);
 
   await place.json("fault", "heal", "Mumbai");
   await place.json("status", "--wait");
@@ -67,7 +70,7 @@ test("fault lag: a paused region is stale and ready, serves all else, and is nam
 test("fault lag: a replica that is down gets the fault when it returns", async () => {
   using home = await open(US);
   await place.json("fault", "kill", INDIA);
-  await place.json("fault", "lag", INDIA, "10m");
+  await place.json("fault", "lag", INDIA, "600000");
   await place.json("fault", "restart", INDIA);
   await place.json("status", "--wait");
   await home.set(["stock"], 1);
@@ -79,9 +82,17 @@ test("fault lag: a replica that is down gets the fault when it returns", async (
 test.for([
   [["Virginia", "pause"], "primary region"],
   [["leader", "2s"], "primary region"],
-  [["Mombai", "2s"], "Mombai"],
-  [["Mumbai", "5"], "such as 2s"],
+  [["Mombai", "2s"], 'no region or datacenter "Mombai"'],
+  [["Mumbai", "11m"], "up to 10m"],
+  [["Mumbai", "off"], "kvorum fault heal"],
 ] as const)("fault lag: %j is refused", async ([words, reason]) => {
   const { exitCode, stderr } = await place.run("fault", "lag", ...words);
   expect([exitCode, stderr]).toEqual([2, expect.stringContaining(reason)]);
+});
+
+test("fault lag: a datacenter that joins a paused region is paused too", async () => {
+  await place.json("fault", "lag", INDIA, "pause");
+  await place.json("datacenter", "add", "new", "--region", INDIA);
+  const { datacenters } = await place.json<{ datacenters: object[] }>("status");
+  expect(datacenters.at(-1)).toMatchObject({ datacenter: "new", injectedLag: "pause" });
 });

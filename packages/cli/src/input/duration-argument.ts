@@ -4,10 +4,15 @@ import { InvalidArgumentError, type Option } from "commander";
 
 const PLAIN_NUMBER = /^(?:\d+\.?\d*|\.\d+)$/;
 
+/** Undefined if the text is no duration. */
+export function findDurationArgumentMs(text: string): number | undefined {
+  return PLAIN_NUMBER.test(text) ? Number(text) : findDurationMs(text);
+}
+
 /** A parser for commander, in ms; anything else is a usage error. */
 export function durationMsBetween(lowMs: number, highMs: number): (text: string) => number {
   return (text) => {
-    const durationMs = PLAIN_NUMBER.test(text) ? Number(text) : findDurationMs(text);
+    const durationMs = findDurationArgumentMs(text);
     if (durationMs === undefined || durationMs < lowMs || durationMs > highMs) {
       const range = `${formatDuration(lowMs)} ${highMs === Number.MAX_SAFE_INTEGER ? "or more" : `to ${formatDuration(highMs)}`}`;
       throw new InvalidArgumentError(`expected ${range}, such as 2s or 500ms; a plain number is in milliseconds.`);

@@ -1,12 +1,7 @@
 // Resolves the regions and places in a command's arguments.
 import { KvorumError, type Region } from "@kvorum/base";
-import {
-  ClusterConnections,
-  type ClusterRecord,
-  type DatacenterRecord,
-  datacentersAt,
-  mustFindDatacenter,
-} from "@kvorum/launchers";
+import { requirePlace } from "@kvorum/cluster";
+import { ClusterConnections, type ClusterRecord, type DatacenterRecord, datacentersAt } from "@kvorum/launchers";
 import { findLeader } from "@kvorum/replica";
 import { placeSuggestion, regionCodeOf } from "@kvorum/wan";
 
@@ -21,8 +16,9 @@ export function mustBeRegion(name: string, known: readonly Region[]): Region {
 
 /** The datacenters of a region, or the one of that name. @throws KvorumError invalid_argument — unknown name */
 export function mustFindDatacentersAt(record: ClusterRecord, name: string): readonly DatacenterRecord[] {
-  const found = datacentersAt(record, name);
-  return found.length > 0 ? found : [mustFindDatacenter(record, name)];
+  const { datacenters } = record;
+  requirePlace(name, [...new Set(datacenters.map((it) => it.region)), ...datacenters.map((it) => it.datacenter)]);
+  return datacentersAt(record, name);
 }
 
 /**

@@ -1,6 +1,6 @@
 // Adds a datacenter to a live cluster, or removes one. kvorum starts and stops a local process itself; on other hosts the operator does.
 import { join } from "node:path";
-import { KvorumError, parseRegion } from "@kvorum/base";
+import { type DatacenterId, KvorumError, parseRegion } from "@kvorum/base";
 import {
   type Admission,
   admitDatacenter,
@@ -9,9 +9,11 @@ import {
   type Run,
   removeMember,
 } from "@kvorum/cluster";
-import type { ClusterRecord } from "./live/cluster-record.ts";
+import { lagFromDelayMs } from "@kvorum/wan";
+import { type ClusterRecord, mustFindDatacenter } from "./live/cluster-record.ts";
 import { LiveMemberOperator } from "./live/live-member-operator.ts";
 import { withLock } from "./live/with-lock.ts";
+import { LiveCluster } from "./live-cluster.ts";
 import { addProcess, discardProcess, isMember } from "./processes/change-datacenters.ts";
 import { requireOwnProcesses } from "./processes/shared-processes.ts";
 
@@ -23,7 +25,24 @@ export function addDatacenter(
   request: AddRequest,
   run: Run,
 ): Promise<{ readonly isVoter: boolean }> {
-  return withRecord(record, run, (current) => add(current, request, run));
+  return withRecord(record, run, async (current) => {
+    const added = await add(current, request, run);
+    await shareRegionLag(current.site.reread(current), request.datacenter);
+    return added;
+  });
+}
+
+/** A lag that all other running datacenters of its region have is the region's. */
+async function shareRegionLag(record: ClusterRecord, datacenter: DatacenterId): Promise<void> {
+  const { region } = mustFindDatacenter(record, datacenter);
+  await using cluster = new LiveCluster(record);
+  const others = (await cluster.status()).datacenters.flatMap((it) =>
+    it.region === region && it.datacenter !== datacenter ? (it.node ?? []) : [],
+  );
+  const [lag = null, ...differing] = new Set(others.map(({ injectedLagMs }) => lagFromDelayMs(injectedLagMs)));
+  if (lag !== null && differing.length === 0) {
+    await cluster.faultControls().setLag([datacenter], lag);
+  }
 }
 
 async function add(

@@ -127,7 +127,8 @@ function notesOn({ status, silent, restarted, waiting }: ClusterAudit, findings:
     ...silent.map((datacenter) => `${datacenter} does not answer: its reads are not included`),
     ...restarted.map((datacenter) => `${datacenter} restarted: its earlier reads are not included`),
     ...waiting.map(
-      (datacenter) => `${datacenter} has not received all writes yet: some of its reads are still unchecked`,
+      (datacenter) =>
+        `${datacenter} has not applied all writes yet: some of its reads are still unchecked, until any pause or partition is healed`,
     ),
     ...(readsUngrouped === 0
       ? []

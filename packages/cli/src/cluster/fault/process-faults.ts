@@ -2,7 +2,13 @@
 // region.
 
 import { type DatacenterId, KvorumError } from "@kvorum/base";
-import { describeFault, type FaultAction, HOST_PAUSE_MS_DEFAULT } from "@kvorum/cluster";
+import {
+  clusterFlagOf,
+  describeFault,
+  describeInjectedLags,
+  type FaultAction,
+  HOST_PAUSE_MS_DEFAULT,
+} from "@kvorum/cluster";
 import {
   type ClusterRecord,
   LiveCluster,
@@ -114,9 +120,12 @@ async function inject(
   await cluster.inflict(action, { signal, forMs });
   const datacenters = await processesAt(record, name);
   const [only] = datacenters;
+  // A user who has paused replication may well try this command to end that.
+  const lags = kind === "resume" ? describeInjectedLags(await cluster.status()) : [];
+  const notes = lags.map((lag) => `still in effect: ${lag} (kvorum fault heal${clusterFlagOf(options.cluster)})\n`);
   return {
     document: { ok: true, fault: kind, ...(datacenters.length === 1 ? only : { region: name }), datacenters, forMs },
-    text: `${describeFault(action)}${forMs === undefined ? "" : ` for ${forMs} ms`}\n`,
+    text: `${describeFault(action)}${forMs === undefined ? "" : ` for ${forMs} ms`}\n${notes.join("")}`,
   };
 }
 

@@ -3,7 +3,7 @@ import { type ErrorCode, KvorumError, type Region } from "@kvorum/base";
 import type { DatacenterStatus } from "../cluster.ts";
 import { groupByHistory } from "../operator/histories.ts";
 import { historyProblems } from "./history-problems.ts";
-import { describeInjectedFaults } from "./injected-faults.ts";
+import { describeInjectedFaults, describeInjectedLags } from "./injected-faults.ts";
 import { findRivalLeaders, findUnfinishedMove } from "./leader-problems.ts";
 import { lostMajorityAdvice } from "./lost-regions.ts";
 import { datacentersCutOff, isLeaderAlone, type Obstacle, obstacleTo, regionsCutOff } from "./obstacle.ts";
@@ -56,11 +56,12 @@ export function clusterAdvice(situation: Situation): readonly string[] {
       );
 }
 
-/** Adds a line about injected faults, which may be a further cause, unless the advice already says to heal them. */
+/** Adds a line about injected faults, which may be a further cause, unless the advice already says to heal them. No advice names a lag. */
 export function withInjectedFaults(advice: readonly string[], situation: Situation): readonly string[] {
   const faults = describeInjectedFaults(situation);
   const heal = commandFor(situation, "fault heal");
-  return faults === null || advice.some((line) => line.includes(heal)) ? advice : [...advice, `${faults} (${heal})`];
+  const isCovered = advice.some((line) => line.includes(heal)) && describeInjectedLags(situation.status).length === 0;
+  return faults === null || isCovered ? advice : [...advice, `${faults} (${heal})`];
 }
 
 /** Why the primary region cannot write, and then what to do, one per line; null if no cause is known. */
