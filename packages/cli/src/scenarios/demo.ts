@@ -12,6 +12,9 @@ interface DemoOptions extends OutputOptions {
   readonly seed?: number;
 }
 
+/** Half as long as the built-in scenario. Every median still has at least 20 samples. */
+const SHORT_RUN = ["warmup=1s", "duration=6s", "probes.timeToVisible.duration=2s"];
+
 export function createDemoCommand(context: CliContext): Command {
   return new CliCommand("demo")
     .description("start a multi-region cluster, measure replication lag and write a report")
@@ -31,6 +34,6 @@ export function createDemoCommand(context: CliContext): Command {
       const topology = options.topology === undefined ? "" : ` --topology ${shellWord(options.topology)}`;
       const processes = options.processes === undefined ? "" : ` --processes ${options.processes}`;
       const command = `npx kvorum demo${topology}${seed}${processes}`;
-      await runScenarioCommand(context, { ...options, on: "live", file: LAG_SCENARIO_FILE, command });
+      await runScenarioCommand(context, { ...options, on: "live", file: LAG_SCENARIO_FILE, set: SHORT_RUN, command });
     });
 }
