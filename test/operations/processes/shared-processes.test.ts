@@ -1,5 +1,6 @@
 // --processes, with and without /proc.
 import { readFileSync, writeFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import type { Report } from "@kvorum/report";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -57,7 +58,7 @@ test.for(["with", "without"])(
       const { exitCode, stderr } = await workplace.run(...command.split(" "));
       expect([exitCode, stderr], command).toEqual([
         2,
-        expect.stringMatching(/shares its process.*without --processes/s),
+        expect.stringMatching(/shares its process.*start the cluster with(out)? --processes/s),
       ]);
     }
     expect(pids.every(isAlive)).toBe(true);
@@ -79,7 +80,17 @@ test("shared processes: a run kills a datacenter that kept its own, and its repo
   const report: Report = JSON.parse((await workplace.run("run", "crash.yaml", "--processes", "1", "--json")).stdout);
 
   expect(report.sharedProcesses).toEqual([["a", "b", "c"]]);
-  expect(report.warnings?.join()).toContain("3 datacenters shared one process");
   expect(report.faults).toMatchObject([{ kind: "kill", target: "d", failure: null }]);
   expect(report.command).toContain("--processes 1");
+});
+
+test("shared processes: by default a run has one per core, beside those that it may kill", async () => {
+  await using workplace = createWorkplace();
+  const { sharedProcesses = [], faults }: Report = JSON.parse(
+    (await workplace.run("run", "crash.yaml", "--json")).stdout,
+  );
+
+  const processesOfVoters = 3 - sharedProcesses.flat().length + sharedProcesses.length;
+  expect(processesOfVoters).toBe(Math.min(3, availableParallelism()));
+  expect(faults).toMatchObject([{ kind: "kill", target: "d", failure: null }]);
 });

@@ -52,7 +52,7 @@ export function requireOwnProcesses(record: ClusterRecord, datacenters: readonly
       // The remedy is in the message, which is all that a report keeps of a failed fault.
       throw new KvorumError(
         "invalid_argument",
-        `cannot ${action} ${shared}: it shares its process with ${others}; start the cluster without --processes`,
+        `cannot ${action} ${shared}: it shares its process with ${others}; start the cluster with --processes ${record.datacenters.length}`,
       );
     }
   }
