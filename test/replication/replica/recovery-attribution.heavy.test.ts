@@ -101,7 +101,7 @@ for (const delayMs of [0, 2_000]) {
   });
 
   test(`delay of ${delayMs} ms: recovery: keeps the lag of a slow link, although the next fault begins at once`, async () => {
-    const slowLink = { at: "4s", for: "1500ms", fault: { kind: "slow-link", a: US, b: INDIA, rttMs: 10_000 } };
+    const slowLink = { at: "2s", for: "3500ms", fault: { kind: "slow-link", a: INDIA, rttMs: 10_000 } };
     const timeline = [slowLink, { at: "5500ms", for: "3s", fault: CUT_EUROPE }];
     const { first, slowestMs } = await run(delayMs, { ...STEADY, timeline });
     expect(slowestMs).toBeGreaterThan(3_000);

@@ -1,13 +1,20 @@
 // What an application observes when the adversary makes eventual reads stale (docs/guides/audit.md).
-import { hexToBytes, KvorumError, parseRegion } from "@kvorum/base";
+import { hexToBytes, KvorumError, mustExist, parseRegion } from "@kvorum/base";
 import { encodeKey, partsOfVersionstamp, singleKeyRange, versionstampFromBytes } from "@kvorum/keyspace";
+import { mustFindPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { createCluster } from "../emulated/create-cluster.ts";
-import type { SimDatacenter } from "./sim-datacenter.ts";
+import { EmulatedCluster } from "../emulated/emulated-cluster.ts";
+import { createSimCluster } from "./sim-cluster.ts";
 
 const EVENTUAL = { consistency: "eventual" } as const;
-/** Without jumps, `datacenters` are the simulated ones and not views of them, so a test can reach their replicas. */
-const WITH_REPLICAS = { jumpsOverIdleTime: false };
+
+/** A test's cluster has only views of its datacenters. */
+async function createClusterWithLeader() {
+  const simulated = await createSimCluster({ topology: mustFindPreset("deploy"), seed: 1 });
+  const cluster = new EmulatedCluster(simulated, null);
+  return { cluster, leader: mustExist(simulated.datacenter(cluster.leader ?? "").replica ?? undefined, "a leader") };
+}
 
 test("adversary: a program that reads back what it wrote in the leader's own region passes without it, and fails with it", async () => {
   await using cluster = await createCluster("deploy");
@@ -60,16 +67,17 @@ test("adversary: strong, session and bounded reads see what they always see", as
 });
 
 test("adversary: two reads served together each get their own level", async () => {
-  await using cluster = await createCluster("deploy", { ...WITH_REPLICAS, adversaryBoundMs: 60_000 });
+  const { cluster, leader } = await createClusterWithLeader();
+  await using _ = cluster;
+  cluster.adversary(60_000);
   const home = cluster.client("us-east4");
   const { versionstamp } = await home.set(["a"], 1);
   const { epoch, index } = partsOfVersionstamp(versionstampFromBytes(hexToBytes(versionstamp)));
-  const leader = cluster.datacenters.find(({ id }) => id === cluster.leader) as SimDatacenter | undefined;
   const found: number[] = [];
   for (const consistency of [{ level: "session", bookmark: { epoch, index } }, { level: "eventual" }] as const) {
     const ranges = [{ ...singleKeyRange(encodeKey(["a"])), limit: 1, reverse: false }];
     const read = { kind: "read", ranges, consistency, timeoutMs: 1_000 } as const;
-    leader?.replica?.submit(read, { clientRegion: parseRegion("us-east4") }, (outcome) =>
+    leader.submit(read, { clientRegion: parseRegion("us-east4") }, (outcome) =>
       found.push(outcome.kind === "read" ? (outcome.ranges[0]?.length ?? -1) : -1),
     );
   }
@@ -117,11 +125,11 @@ test("adversary: lists and batches are of one old state, counters and deleted ke
 });
 
 test("adversary: a pending watch fires once the change may be visible, and not before", async () => {
-  await using cluster = await createCluster("deploy", WITH_REPLICAS);
+  const { cluster, leader } = await createClusterWithLeader();
+  await using _ = cluster;
   const home = cluster.client("us-east4");
   const { versionstamp } = await home.set(["a"], 1);
   cluster.adversary(2_000);
-  const leader = cluster.datacenters.find(({ id }) => id === cluster.leader) as SimDatacenter | undefined;
   const reportedAtMs: number[] = [];
   const watch = {
     kind: "watch",
@@ -130,7 +138,7 @@ test("adversary: a pending watch fires once the change may be visible, and not b
     consistency: { level: "eventual" },
     timeoutMs: 60_000,
   } as const;
-  leader?.replica?.submit(watch, { clientRegion: parseRegion("us-east4") }, () => reportedAtMs.push(cluster.nowMs));
+  leader.submit(watch, { clientRegion: parseRegion("us-east4") }, () => reportedAtMs.push(cluster.nowMs));
   await home.set(["a"], 2);
   const committedAtMs = cluster.nowMs;
   await cluster.advance(10_000);
