@@ -29,12 +29,11 @@ export function routedStores(choose: typeof databaseOf): StoreHost {
   };
 }
 
-/** From now on the handles of Deno.openKv() and the jobs of Deno.cron() follow routeOpenKv(). */
+/** From now on the handles of every openKv() and the jobs of Deno.cron() follow routeOpenKv(). */
 export function installRoutedOpenKv(): void {
-  // A script or `kvorum dev` runs the jobs itself.
+  // A script or `kvorum dev` hosts kvorum's openKv() and runs the jobs itself.
   const isHostedByTool = findHost("local") !== undefined;
-  // A test that routes nothing may use an embedded store of kvorum's openKv().
-  hostStores({ ...ROUTED_STORES, takes: (entry) => entry === "deno" });
+  hostStores({ ...ROUTED_STORES, takes: (entry) => entry === "deno" || !isHostedByTool });
   if (!isHostedByTool) {
     installRoutedCron();
   }

@@ -43,7 +43,7 @@ export {
 } from "./observers/call-site.ts";
 export type { KvCall, KvMethod, KvObserver, SendOperation } from "./observers/observer.ts";
 export type { KvAudit } from "./observers/session-audit.ts";
-export { type OpenKvOptions, type OpenStore, openKv, openKvWith } from "./open-kv.ts";
+export { type OpenKvOptions, type OpenStore, openKv, openKvUnredirected, openKvWith } from "./open-kv.ts";
 export { type OpenSubmitterOptions, openSubmitter } from "./open-submitter.ts";
 export { redactUrl } from "./redact-url.ts";
 export { CommitSequence } from "./remote/commit-sequence.ts";

@@ -69,6 +69,11 @@ export async function openKv(target?: KvTarget, options: OpenKvOptions = {}): Pr
   return await openKvWith(refuseStore(target), target, options);
 }
 
+/** openKv() for a cluster that kvorum's own code has started. A test or a script does not redirect it. */
+export async function openKvUnredirected(target: KvTarget, options: OpenKvOptions = {}): Promise<Kv> {
+  return await openKvWith(refuseStore(target), target, options, () => undefined);
+}
+
 /**
  * openKv() for a package that has a storage engine. Arguments are validated before anything is opened.
  * @throws TypeError — invalid target or option
@@ -78,6 +83,7 @@ export async function openKvWith(
   openStore: OpenStore,
   target: KvTarget | undefined,
   options: OpenKvOptions,
+  redirect: typeof openRedirected = openRedirected,
 ): Promise<Kv> {
   const { timeoutMs = TIMEOUT_MS_DEFAULT, lazy = false } = options;
   const parsed = parseTarget(target, environment);
@@ -95,7 +101,7 @@ export async function openKvWith(
   if (signal?.aborted) {
     throw signal.reason;
   }
-  const redirected = openRedirected(target, parsed, options.database);
+  const redirected = redirect(target, parsed, options.database);
   if (redirected !== undefined) {
     return new Kv({ consistency, timeoutMs, ...(await redirected) });
   }

@@ -1,6 +1,6 @@
 // A single datacenter in a container, for tests that need no WAN latency, or only between clients and the server.
 import { parseRegion } from "@kvorum/base";
-import { type Kv, type OpenKvOptions, openKv } from "@kvorum/sdk";
+import { type Kv, type OpenKvOptions, openKvUnredirected } from "@kvorum/sdk";
 import { AbstractStartedContainer, type StartedTestContainer, Wait } from "testcontainers";
 import { Claim } from "./claim.ts";
 import { ensureImage, explainStartFailure, kvorumImage } from "./image.ts";
@@ -107,7 +107,7 @@ export class StartedKvorumContainer extends AbstractStartedContainer {
    * @throws KvorumError unreachable — the datacenter does not respond in time
    */
   openKv(options?: OpenKvOptions): Promise<Kv> {
-    return openKv(this.getGrpcAddress(), options);
+    return openKvUnredirected(this.getGrpcAddress(), options);
   }
 
   protected override async containerStopped(): Promise<void> {

@@ -5,7 +5,7 @@ import { awaitCaughtUp, DEFAULT_RUN, FaultCalls, requirePlace } from "@kvorum/cl
 import { type ClusterRecord, LiveCluster, readWanSettings } from "@kvorum/launchers";
 import { findLeader } from "@kvorum/replica";
 import { delay } from "@kvorum/runtime";
-import { type Kv, type OpenKvOptions, openKv } from "@kvorum/sdk";
+import { type Kv, type OpenKvOptions, openKvUnredirected } from "@kvorum/sdk";
 import { createLatencyMatrix, datacentersOf, type LinkChange, resolveClientRegion } from "@kvorum/wan";
 import type { StartedNetwork } from "testcontainers";
 import type { Claim } from "./claim.ts";
@@ -59,7 +59,7 @@ export class StartedKvorumCluster extends FaultCalls<Promise<void>> implements A
    */
   async client(region: string, options: OpenKvOptions = {}): Promise<Kv> {
     resolveClientRegion(this.#cluster.topology, region);
-    return await openKv(this.target, { region, ...options });
+    return await openKvUnredirected(this.target, { region, ...options });
   }
 
   /**

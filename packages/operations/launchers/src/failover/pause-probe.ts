@@ -2,7 +2,7 @@
 // and takes the longest gap between acknowledgements.
 import { KvorumError } from "@kvorum/base";
 import { PROBE_INTERVAL_MS, PROBE_TIMEOUT_MS } from "@kvorum/cluster";
-import { type Kv, openKv } from "@kvorum/sdk";
+import { type Kv, openKvUnredirected } from "@kvorum/sdk";
 import { runningNodes } from "../live/call-nodes.ts";
 import { addressesOf, type ClusterRecord } from "../live/cluster-record.ts";
 
@@ -44,7 +44,7 @@ export class PauseProbe implements Disposable {
         `none of the ${record.datacenters.length} datacenters of ${record.id} is running`,
       );
     }
-    const kv = await openKv(addresses, { timeoutMs: PROBE_TIMEOUT_MS, ...record.access });
+    const kv = await openKvUnredirected(addresses, { timeoutMs: PROBE_TIMEOUT_MS, ...record.access });
     return new PauseProbe(storeOf(kv));
   }
 

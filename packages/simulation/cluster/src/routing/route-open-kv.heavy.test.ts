@@ -1,6 +1,8 @@
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
 import { promisify } from "node:util";
 import type { DenoKv } from "@kvorum/host/open-kv";
-import { KvU64, openKv as openSdkKv } from "@kvorum/sdk";
+import { KvU64, openKvUnredirected, openKv as openSdkKv } from "@kvorum/sdk";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { createCluster } from "../emulated/create-cluster.ts";
 import { installRoutedOpenKv, routeOpenKv } from "./route-open-kv.ts";
@@ -160,3 +162,27 @@ test.each([1n, "no number"])(
     expect(await closedAfterMs).toBeLessThan(1_100);
   },
 );
+
+test.for([undefined, "db.invalid:4100", "./data"])(
+  "installRoutedOpenKv: kvorum's openKv(%j) before the routing opens the test's cluster",
+  async (target) => {
+    using early = await openSdkKv(target);
+    await expect(early.set(["user"], 1)).rejects.toThrow("no routeOpenKv() is in effect");
+    await using cluster = await createCluster("local");
+    routeOpenKv(cluster);
+    await early.set(["user"], 2);
+    expect((await early.get(["user"])).provenance.region).toBe(cluster.topology.primaryRegion);
+  },
+);
+
+test("installRoutedOpenKv: the client of a test container keeps its address", async () => {
+  await using cluster = await createCluster("local");
+  routeOpenKv(cluster);
+  const server = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  await expect(openKvUnredirected(`127.0.0.1:${port}`, { timeoutMs: 100 })).rejects.toMatchObject({
+    code: "unreachable",
+  });
+});
