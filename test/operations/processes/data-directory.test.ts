@@ -1,6 +1,6 @@
 // Where `--data` puts a cluster, and what Git sees of it.
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type UpDocument, Workplace } from "../../support/kvorum.ts";
@@ -9,6 +9,13 @@ const TOPOLOGY = "{ name: one, primaryRegion: eastus, regions: [{ region: eastus
 
 function git({ directory }: Workplace, ...words: readonly string[]): string {
   return execFileSync("git", words, { cwd: directory, encoding: "utf8" });
+}
+
+/** The files with an access token that `git add` would stage. */
+function listTokenFiles(place: Workplace): readonly string[] {
+  return git(place, "ls-files", "-z", "--others", "--exclude-standard")
+    .split("\0")
+    .filter((name) => name !== "" && readFileSync(join(place.directory, name), "utf8").includes('"accessToken"'));
 }
 
 function up(place: Workplace, ...words: readonly string[]): Promise<UpDocument> {
@@ -24,11 +31,13 @@ test("--data: Git ignores a new or restored directory, until the user removes th
   await place.json("backup", "monday.backup");
   await place.json("backup", "backups/");
   await place.json("down");
+  mkdirSync(join(place.directory, "restored"));
   await place.json("restore", "monday.backup", "--data", "restored", "--topology", ".one.yaml");
   expect(git(place, "status", "--porcelain")).toBe("?? .one.yaml\n?? monday.backup\n");
   rmSync(join(place.directory, "data", ".gitignore"));
   await up(place, "--data", "data");
   expect(git(place, "status", "--porcelain")).toContain("?? data/");
+  expect(listTokenFiles(place)).toEqual([]);
 });
 
 test.for(["deploy", "us-east-1,eu-west-1"])(
@@ -53,14 +62,17 @@ test.for(["deploy", "us-east-1,eu-west-1"])(
   },
 );
 
-test("--data: the root of a repository is not ignored", async () => {
+test("--data: the root of a repository is not ignored, but the files with its token are", async () => {
   await using place = new Workplace();
   git(place, "init", "--quiet");
+  writeFileSync(join(place.directory, ".gitignore"), ".env");
   await up(place, "--data", ".");
   expect(git(place, "status", "--porcelain")).toContain(".one.yaml");
+  expect(listTokenFiles(place)).toEqual([]);
+  expect(readFileSync(join(place.directory, ".gitignore"), "utf8")).toBe(".env\n/cluster.json\n");
 });
 
-test("a new store or restore is private and ignored, and a fixture in an existing directory can be committed", async () => {
+test("a new store or restore is private and ignored, and a fixture or the store of a file can be committed", async () => {
   await using place = new Workplace();
   git(place, "init", "--quiet");
   mkdirSync(join(place.directory, "fixture"));
@@ -70,12 +82,18 @@ test("a new store or restore is private and ignored, and a fixture in an existin
   }
   await place.json("backup", ".git/store.backup", "--embedded", "store");
   await place.json("restore", ".git/store.backup", "--embedded", "--data", "restored");
-  expect(git(place, "status", "--porcelain")).toBe("?? app.db\n?? fixture/\n");
+  expect(git(place, "status", "--porcelain")).toBe("?? app.db\n?? app.db.kvorum/\n?? fixture/\n");
   const modes = ["store", "app.db.kvorum", "restored"].map((it) => statSync(join(place.directory, it)).mode & 0o777);
   expect(modes).toEqual([0o700, 0o700, 0o700]);
-  git(place, "add", "fixture");
+  git(place, "add", "--all");
   git(place, "checkout-index", "--all", "--prefix=clone/");
-  expect(await place.json("get", '["session"]', "--embedded", "clone/fixture")).toMatchObject({ value: "secret" });
+  for (const store of ["clone/fixture", "clone/app.db"]) {
+    expect(await place.json("get", '["session"]', "--embedded", store)).toMatchObject({ value: "secret" });
+  }
+  rmSync(join(place.directory, "clone/app.db.kvorum"), { recursive: true });
+  expect((await place.run("get", '["session"]', "--embedded", "clone/app.db")).stderr).toContain(
+    "holds no data itself",
+  );
 });
 
 test("--embedded=~/x: is the store that openKv() opens for that path", async () => {

@@ -7,7 +7,7 @@ import { isIP } from "node:net";
 import { join } from "node:path";
 import { createToken, peerName, readPemFile } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
-import { requireOutputDirectory, writeFileAtomic } from "@kvorum/runtime/files";
+import { ignoreInGit, requireOutputDirectory, writeFileAtomic } from "@kvorum/runtime/files";
 import { type Certified, certify, createCa } from "./certificate-authority.ts";
 
 export interface SecretsPlan {
@@ -44,8 +44,11 @@ export async function writeSecrets(plan: SecretsPlan): Promise<WrittenSecrets> {
     await writePair(join(directory, name), await certify(ca, { name, expiresAt, datacenter }));
   }
   await writePair(join(directory, "client"), await certify(ca, { name: "client", expiresAt, datacenter: null }));
-  await writeUnlessThere(join(directory, "root.token"), `${createToken("root")}\n`);
-  await writeUnlessThere(join(directory, ".gitignore"), "*.key\n*.token\n");
+  const tokenFile = join(directory, "root.token");
+  await ignoreInGit(tokenFile);
+  if (!existsSync(tokenFile)) {
+    await writeFileAtomic(tokenFile, `${createToken("root")}\n`);
+  }
   return { isCaNew, datacenters };
 }
 
@@ -98,13 +101,8 @@ function canSign({ cert, key }: Certified): boolean {
 }
 
 async function writePair(stem: string, { cert, key }: Certified): Promise<void> {
+  await ignoreInGit(`${stem}.key`);
   await writeFileAtomic(`${stem}.key`, key);
   await writeFileAtomic(`${stem}.crt`, cert);
   await chmod(`${stem}.crt`, READ_BY_ALL);
-}
-
-async function writeUnlessThere(file: string, text: string): Promise<void> {
-  if (!existsSync(file)) {
-    await writeFileAtomic(file, text);
-  }
 }

@@ -4,7 +4,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { codeOf, KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
-import { writeJsonAtomic } from "@kvorum/runtime/files";
+import { ignoreInGit, writeJsonAtomic } from "@kvorum/runtime/files";
 import { CLUSTER_RECORD_FILE } from "@kvorum/storage";
 import { createTopology } from "@kvorum/wan";
 import { z } from "zod";
@@ -62,11 +62,13 @@ export function readRecordDocument(directory: string): RecordDocument {
   }
 }
 
-export function writeClusterRecord({
+export async function writeClusterRecord({
   directory,
   site: _site,
   access: _access,
   ...document
 }: ClusterRecord): Promise<void> {
-  return writeJsonAtomic(join(directory, CLUSTER_RECORD_FILE), document);
+  const file = join(directory, CLUSTER_RECORD_FILE);
+  await ignoreInGit(file);
+  await writeJsonAtomic(file, document);
 }
