@@ -1,6 +1,6 @@
 // Reapplies the writes of a quarantined branch in order, each at most once however often the branch is applied. Other
 // commands are skipped: sweeps and listener steps are obsolete, and a drop would delete newer writes. So is a write
-// that replaces a key that was written since the fork (branch-conflicts.ts).
+// that conflicts with one since the fork (branch-conflicts.ts).
 //
 // A command keeps its commit id, so a client that is still retrying gets its result. If the client has since
 // declared that id finished, it would be rejected. If the log shows no retry, the command then uses a branch id: one
@@ -208,6 +208,7 @@ class Application {
     switch (outcome.kind) {
       case "committed": {
         this.#conflicts.addOwn(write, outcome.versionstamp);
+        this.#conflicts.addApplied(outcome.versionstamp);
         const { index } = partsOfVersionstamp(outcome.versionstamp);
         return { kind: index > this.#startIndex ? "applied" : "alreadyThere" };
       }

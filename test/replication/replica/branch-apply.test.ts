@@ -78,7 +78,7 @@ class Survivor implements Gateway {
       checks: [],
       mutations,
     }));
-    this.write(set("old", "before the fork"));
+    this.write(set("old", "before the fork"), increment("unchanged"));
   }
 
   write(...mutations: readonly Mutation[]): void {
@@ -193,4 +193,41 @@ test("branch apply: without the log since the fork, an absent key may have been 
   node.firstIndex = 3;
   expect(await node.apply()).toMatchObject({ applied: 1, refused: 1, refusal: expect.stringContaining("compacted") });
   expect([node.get("gone"), node.get("old")]).toEqual([undefined, "lost"]);
+});
+
+test("branch apply: a sum does not change a counter that was corrected or deleted since the fork", async () => {
+  const node = new Survivor(
+    [increment("balance")],
+    [increment("closed")],
+    [increment("visits")],
+    [increment("visits")],
+  );
+  const correction = { encoding: "le64", data: Uint8Array.of(7, 0, 0, 0, 0, 0, 0, 0) } as const;
+  node.write({ kind: "set", key: encodeKey(["balance"]), value: correction }, remove("closed"));
+  node.write(increment("balance"), increment("visits"));
+  expect(await node.apply()).toMatchObject({ applied: 2, skipped: 2, skippedKeys: ["balance", "closed"] });
+  expect(["balance", "closed", "visits"].map((key) => node.get(key)?.charCodeAt(0))).toEqual([8, undefined, 3]);
+});
+
+test("branch apply: a sum follows the branch's own delete, also one of an interrupted run", async () => {
+  const node = new Survivor([remove("old")], [increment("old")]);
+  node.beforeCommit = () => {
+    queueMicrotask(() => {
+      node.beforeCommit = () => {
+        node.beforeCommit = undefined;
+        throw new Error("interrupted");
+      };
+    });
+  };
+  await expect(node.apply()).rejects.toThrow("interrupted");
+  expect(await node.apply()).toMatchObject({ alreadyThere: 1, applied: 1, skipped: 0 });
+  expect(node.get("old")?.charCodeAt(0)).toBe(1);
+});
+
+test("branch apply: without the log since the fork, sums apply only to a counter that nothing else has written", async () => {
+  const node = new Survivor([increment("changed")], [increment("unchanged")], [increment("unchanged")]);
+  node.write(increment("changed"));
+  node.firstIndex = 3;
+  expect(await node.apply()).toMatchObject({ applied: 2, refused: 1, refusal: expect.stringContaining("compacted") });
+  expect(["changed", "unchanged"].map((key) => node.get(key)?.charCodeAt(0))).toEqual([1, 3]);
 });

@@ -92,9 +92,7 @@ function createExportCommand(context: CliContext): CliCommand {
 
 function createApplyCommand(context: CliContext): CliCommand {
   return new CliCommand("apply")
-    .description(
-      "reapply a quarantined branch's writes in order, unless they set or delete a key written since the fork",
-    )
+    .description("reapply a quarantined branch's writes in order, unless they conflict with a write since the fork")
     .argument("<id>", "an id from `branch list`")
     .examples(`kvorum branch apply ${EXAMPLE_ID}`)
     .action((id: string, options: BranchOptions) =>

@@ -80,7 +80,7 @@ const ROWS: readonly (readonly [AdminType, paths: string])[] = [
   [
     { type: "Versionstamp", decode: versionstampFromBytes },
     `CommitRecord.versionstamp BranchCommand.versionstamp PendingMessage.versionstamp AuditExample.versionstamp
-     AuditMissedVersion.versionstamp AuditTold.versionstamp`,
+     AuditMissedVersion.versionstamp AuditTold.versionstamp ReplacedKey.versionstamp`,
   ],
   [
     {

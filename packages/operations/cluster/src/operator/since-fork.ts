@@ -1,8 +1,9 @@
 // What the surviving log says about a quarantined branch. A deleted key leaves no trace in the state, so only the log shows it.
 import { bytesToHex, type ClientId, type LogIndex } from "@kvorum/base";
-import { type AtomicWrite, type Command, decodeCommand, decodePayload } from "@kvorum/kv";
+import { createVersionstamp, type Versionstamp } from "@kvorum/keyspace";
+import { type AtomicWrite, type Command, decodeCommand, decodePayload, replacesValue } from "@kvorum/kv";
 import type { DatabaseKey, NodeLogPage, SinceFork } from "@kvorum/protocol";
-import { decodeEntry } from "@kvorum/raft";
+import { decodeEntry, type Entry } from "@kvorum/raft";
 import { type CommitRecord, commitRecordsOf } from "@kvorum/replica";
 
 type ReadLog = (fromIndex: number) => Promise<Pick<NodeLogPage, "appliedIndex" | "frames">>;
@@ -29,10 +30,10 @@ export async function readSinceFork(
     next += frames.length;
     for (const entry of frames.map(decodeEntry).filter(({ kind }) => kind === "commands")) {
       commits.take(commitRecordsOf(entry));
-      keys.take(decodePayload(entry.payload).map(decodeCommand));
+      keys.take(entry);
     }
   }
-  return { lastIndex: next - 1, commits: commits.list(), writtenKeys: keys.list() };
+  return { lastIndex: next - 1, commits: commits.list(), ...keys.list() };
 }
 
 /** A client may have made millions of other commits. Of those, only the one that declares the most sequences finished matters. */
@@ -63,46 +64,50 @@ class RelevantCommits {
 }
 
 class WrittenKeys {
-  /** The branch's keys that no command has touched so far, by database and hex. */
-  readonly #untouched = new Map<string, Map<string, DatabaseKey>>();
-  readonly #written: DatabaseKey[] = [];
+  /** The branch's keys, by database and hex. */
+  readonly #keys = new Map<string, Map<string, DatabaseKey>>();
+  readonly #written = new Set<DatabaseKey>();
+  readonly #replacedAt = new Map<DatabaseKey, Versionstamp>();
 
   constructor(writes: readonly AtomicWrite[]) {
     for (const { database = "", mutations } of writes) {
-      const keys = this.#untouched.get(database) ?? new Map<string, DatabaseKey>();
-      this.#untouched.set(database, keys);
+      const keys = this.#keys.get(database) ?? new Map<string, DatabaseKey>();
+      this.#keys.set(database, keys);
       for (const { key } of mutations) {
         keys.set(bytesToHex(key), { database, key });
       }
     }
   }
 
-  take(commands: readonly Command[]): void {
-    for (const command of commands) {
-      if (command.kind === "write") {
-        const { database = "", mutations } = command.write;
-        this.#touch(
-          database,
-          mutations.map(({ key }) => bytesToHex(key)),
-        );
-      } else if (command.kind === "drop_database") {
-        this.#touch(command.database, [...(this.#untouched.get(command.database)?.keys() ?? [])]);
+  take({ epoch, index, payload }: Entry): void {
+    for (const [position, command] of decodePayload(payload).map(decodeCommand).entries()) {
+      for (const { key, isReplaced } of this.#changesOf(command)) {
+        this.#written.add(key);
+        if (isReplaced) {
+          this.#replacedAt.set(key, createVersionstamp({ epoch, index, position }));
+        }
       }
     }
   }
 
-  list(): readonly DatabaseKey[] {
-    return this.#written;
+  list(): Pick<SinceFork, "writtenKeys" | "replacedKeys"> {
+    return {
+      writtenKeys: [...this.#written],
+      replacedKeys: [...this.#replacedAt].map(([key, versionstamp]) => ({ ...key, versionstamp })),
+    };
   }
 
-  #touch(database: string, hexKeys: readonly string[]): void {
-    const untouched = this.#untouched.get(database);
-    for (const hex of hexKeys) {
-      const key = untouched?.get(hex);
-      if (key !== undefined) {
-        untouched?.delete(hex);
-        this.#written.push(key);
-      }
+  #changesOf(command: Command): readonly { readonly key: DatabaseKey; readonly isReplaced: boolean }[] {
+    if (command.kind === "drop_database") {
+      return [...(this.#keys.get(command.database)?.values() ?? [])].map((key) => ({ key, isReplaced: true }));
     }
+    if (command.kind !== "write") {
+      return [];
+    }
+    const keys = this.#keys.get(command.write.database ?? "");
+    return command.write.mutations.flatMap((mutation) => {
+      const key = keys?.get(bytesToHex(mutation.key));
+      return key === undefined ? [] : [{ key, isReplaced: replacesValue(mutation) }];
+    });
   }
 }
