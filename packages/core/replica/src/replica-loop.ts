@@ -219,13 +219,14 @@ export class ReplicaLoop {
   }
 
   #takeSubmitted(now: InstantMs): void {
-    const { activity, router } = this.parts;
+    const { activity, applier, router } = this.parts;
     if (this.#submitted.length === 0) {
       return;
     }
     const view = this.leaderView(now);
     for (const request of this.#submitted.splice(0)) {
       activity.observeOperation(request.operation, now);
+      request.acceptedAfter = applier.position;
       router.accept(request, view, now);
     }
   }

@@ -1,5 +1,6 @@
 import { parseRegion } from "@kvorum/base";
-import { COMMIT_WINDOW_MAX, type Outcome } from "@kvorum/kv";
+import { versionstampFromBytes } from "@kvorum/keyspace";
+import { COMMIT_WINDOW_MAX, failedOutcome, type Outcome } from "@kvorum/kv";
 import { afterEach, expect, test, vi } from "vitest";
 import { CommitIds } from "./commit-ids.ts";
 import { COMMIT_MS_MAX } from "./limits.ts";
@@ -96,4 +97,13 @@ test("drain: ends both pending and later waits", async () => {
   const waiting = operationHandler.untilDraining(never);
   await operationHandler.drain();
   expect([await waiting, await operationHandler.untilDraining(never)]).toEqual([null, null]);
+});
+
+test("commit: a resend is marked, and its outcome is unknown if the leader cannot recognize it", async () => {
+  const gateway = new RecordingGateway();
+  const answers = [failure("outcome_unknown"), failedOutcome("sequence_reused", "too late")];
+  gateway.intercept = () => answers.shift();
+  const applied = versionstampFromBytes(new Uint8Array(10));
+  expect(await new OperationHandler(gateway, () => applied).commit(write, caller)).toEqual(failure("outcome_unknown"));
+  expect(gateway.operations.map((operation) => Reflect.get(operation, "firstSentAfter"))).toEqual([undefined, applied]);
 });

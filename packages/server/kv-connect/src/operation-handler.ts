@@ -2,6 +2,7 @@
 // response was lost, which only this node can do safely.
 
 import { isTransient } from "@kvorum/base";
+import type { Versionstamp } from "@kvorum/keyspace";
 import type { AtomicWrite, ClientContext, Gateway, Operation, Outcome, TraceContext } from "@kvorum/kv";
 import { delay } from "@kvorum/runtime";
 import { CommitIds } from "./commit-ids.ts";
@@ -20,13 +21,15 @@ const STOPPING: Failure = {
 
 export class OperationHandler {
   readonly #gateway: Gateway;
+  readonly #readApplied: (() => Versionstamp) | undefined;
   readonly #commitIds = new CommitIds();
   readonly #inFlight = new Set<Promise<Outcome>>();
   readonly #onDrain = new Set<(nothing: null) => void>();
   #isDraining = false;
 
-  constructor(gateway: Gateway) {
+  constructor(gateway: Gateway, readApplied?: () => Versionstamp) {
     this.#gateway = gateway;
+    this.#readApplied = readApplied;
   }
 
   /** Whether the node is shutting down. */
@@ -72,10 +75,15 @@ export class OperationHandler {
   async commit(write: Omit<AtomicWrite, "commitId">, caller: Caller): Promise<Outcome> {
     const { commitId, finish } = this.#commitIds.issue();
     const giveUpAtMs = performance.now() + COMMIT_MS_MAX;
+    const firstSentAfter = this.#readApplied?.();
     let unknown: Failure | null = null;
     for (;;) {
       const timeoutMs = Math.max(1, Math.ceil(giveUpAtMs - performance.now()));
-      const outcome = await this.submit({ kind: "commit", write: { ...write, commitId }, timeoutMs }, caller);
+      const commit = { kind: "commit", write: { ...write, commitId }, timeoutMs } as const;
+      const outcome: Outcome = await this.submit(
+        unknown && firstSentAfter ? { ...commit, firstSentAfter } : commit,
+        caller,
+      );
       if (outcome.kind === "failed" && outcome.code === "outcome_unknown") {
         unknown = outcome;
       }
@@ -83,7 +91,8 @@ export class OperationHandler {
         finish();
         return outcome;
       }
-      if (performance.now() >= giveUpAtMs || this.#isDraining) {
+      const isForgotten = outcome.kind === "failed" && outcome.code === "sequence_reused";
+      if (isForgotten || performance.now() >= giveUpAtMs || this.#isDraining) {
         finish();
         return unknown;
       }
@@ -107,6 +116,9 @@ export class OperationHandler {
 function isOpen(outcome: Outcome): boolean {
   return (
     outcome.kind === "failed" &&
-    (isTransient(outcome.code) || outcome.code === "unauthenticated" || outcome.code === "disk_full")
+    (isTransient(outcome.code) ||
+      outcome.code === "unauthenticated" ||
+      outcome.code === "disk_full" ||
+      outcome.code === "sequence_reused")
   );
 }

@@ -12,7 +12,8 @@
 // A single key, as in most reads, is the range [key, key 00), whose end is omitted. So is the default database's name.
 //
 // The frame's `traces`, which earlier releases ignore: for each traced operation, varint request id · string
-// traceparent. Likewise its `options`: varint request id · those of operation-options.ts.
+// traceparent. Likewise its `options`: varint request id · those of operation-options.ts. Likewise its `resends`: varint
+// request id · versionstamp `firstSentAfter`.
 import { ByteReader, ByteWriter, joinParts, KvorumError, mustExist, PartsWriter, times } from "@kvorum/base";
 import {
   isSingleKeyRange,
@@ -33,7 +34,7 @@ import {
 import { readAuditMetadata, writeAuditMetadata } from "./audit-metadata-codec.ts";
 import { levelOfConsistency, readConsistency, writeConsistency } from "./consistency-codec.ts";
 import type { OutgoingFrame } from "./frame-codec.ts";
-import { findOptions, type OperationOptions, readOptions, writeOptions } from "./operation-options.ts";
+import { findOptions, readOptions, writeOptions } from "./operation-options.ts";
 import { readQueueStep, writeQueueStep } from "./queue-codec.ts";
 
 /** An operation and its request id, which the sender chooses and is unique on its stream. */
@@ -75,18 +76,20 @@ export function packSessionFrames(items: readonly OperationItem[], frameBytes: n
   const writer = new PartsWriter();
   let traces: ByteWriter | undefined;
   let options: ByteWriter | undefined;
+  let resends: ByteWriter | undefined;
   const takeFrame = (): void => {
     frames.push({
       packed: writer.takeParts(),
       operationCount,
       ...(traces && { traces: traces.take() }),
       ...(options && { options: options.take() }),
+      ...(resends && { resends: resends.take() }),
     });
-    [traces, options, operationCount] = [undefined, undefined, 0];
+    [traces, options, resends, operationCount] = [undefined, undefined, undefined, 0];
   };
   writeFrameHeader(writer);
   for (const { requestId, operation } of items) {
-    if (writer.length + (traces?.length ?? 0) + (options?.length ?? 0) > frameBytes) {
+    if (writer.length + (traces?.length ?? 0) + (options?.length ?? 0) + (resends?.length ?? 0) > frameBytes) {
       takeFrame();
       writeFrameHeader(writer);
     }
@@ -104,6 +107,11 @@ export function packSessionFrames(items: readonly OperationItem[], frameBytes: n
       options.varint(requestId);
       writeOptions(options, own);
     }
+    if (operation.kind === "commit" && operation.firstSentAfter !== undefined) {
+      resends ??= new ByteWriter();
+      resends.varint(requestId);
+      resends.raw(operation.firstSentAfter);
+    }
   }
   takeFrame();
   return frames;
@@ -117,6 +125,7 @@ export function decodeOperations(
   frame: Uint8Array,
   traces?: Uint8Array,
   options?: Uint8Array,
+  resends?: Uint8Array,
 ): readonly OperationItem[] {
   const reader = new ByteReader(frame, READER_OPTIONS);
   const version = reader.uint8();
@@ -130,7 +139,8 @@ export function decodeOperations(
     items.push({ requestId, operation: readOperation(reader) });
   }
   const traced = traces === undefined ? items : withTraces(items, traces);
-  return options === undefined ? traced : withOptions(traced, options);
+  const marked = resends === undefined ? traced : withFields(traced, resends, readResendMark);
+  return options === undefined ? marked : withFields(marked, options, readOptions);
 }
 
 /** The timeout is encoded in whole ms, rounded up. */
@@ -204,11 +214,20 @@ function readUnnamed(reader: ByteReader, kind: number): Operation {
   }
 }
 
-function withOptions(items: readonly OperationItem[], options: Uint8Array): readonly OperationItem[] {
-  const reader = new ByteReader(options, READER_OPTIONS);
-  const byRequest = new Map<number, OperationOptions>();
+/** @throws KvorumError with the reader's code — malformed input */
+export function readResendMark(reader: ByteReader): { readonly firstSentAfter: Versionstamp } {
+  return { firstSentAfter: versionstampFromBytes(reader.raw(VERSIONSTAMP_BYTES)) };
+}
+
+function withFields(
+  items: readonly OperationItem[],
+  fields: Uint8Array,
+  read: (reader: ByteReader) => object,
+): readonly OperationItem[] {
+  const reader = new ByteReader(fields, READER_OPTIONS);
+  const byRequest = new Map<number, object>();
   while (reader.remaining > 0 && byRequest.size < items.length) {
-    byRequest.set(reader.varint(), readOptions(reader));
+    byRequest.set(reader.varint(), read(reader));
   }
   return items.map(({ requestId, operation }) => ({
     requestId,

@@ -30,7 +30,11 @@ export class MessageFields {
   }
 
   string(number: number): string {
-    return this.#delimited.findLast(({ field }) => field === number)?.bytes.toString() ?? "";
+    return this.bytes(number)?.toString() ?? "";
+  }
+
+  bytes(number: number): Buffer | undefined {
+    return this.#delimited.findLast(({ field }) => field === number)?.bytes;
   }
 
   messages(number: number): MessageFields[] {

@@ -1,5 +1,6 @@
 // An operation from submit() until it is answered or abandoned.
 import type { KvorumError } from "@kvorum/base";
+import type { Versionstamp } from "@kvorum/keyspace";
 import { type AtomicWrite, isLongPoll, type Mutation, type Operation, type Outcome } from "@kvorum/kv";
 import type { SubmitReport } from "../submitter.ts";
 import type { Attempts } from "./attempts.ts";
@@ -31,6 +32,8 @@ export class PendingOperation {
   status: "queued" | "in_flight" | "settled" = "queued";
   /** Place in the client's sequence of commits; null for anything else, and while a commit is queued. */
   sequence: number | null = null;
+  /** Of a commit: a versionstamp from before its first attempt. */
+  firstSentAfter: Versionstamp | undefined;
   /** The session on which it awaits a response, and its id there. */
   session: AwaitedSession | null = null;
   requestId = 0;

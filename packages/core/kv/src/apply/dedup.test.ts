@@ -154,3 +154,21 @@ test("dedup: a table of many clients loads in full", () => {
     new Array(4).fill("committed"),
   );
 });
+
+test("recognizes: a resend whose first attempt is in the table or cannot have been evicted, and no other", () => {
+  const store = new MemoryState();
+  const table = openTable(store, 3);
+  const recognizes = (client: number, sentAfter: number, clientsAhead = 0): boolean =>
+    table.recognizes({ commitId: commitId(client, 1), firstSentAfter: stamp(sentAfter), clientsAhead });
+  send(store, table, 1, 1);
+  expect(recognizes(9, 0)).toBe(true);
+  for (const client of [2, 3, 4]) {
+    send(store, table, client, client);
+  }
+  expect([recognizes(1, 0), recognizes(2, 0), recognizes(9, 2)]).toEqual([false, true, true]);
+  // One more client evicts client 2 first.
+  expect([recognizes(2, 0, 1), recognizes(3, 0, 1), recognizes(9, 2, 1)]).toEqual([false, true, false]);
+  // A later commit opens a new session, which lacks the first result.
+  send(store, table, 1, 5, 2);
+  expect(recognizes(1, 0)).toBe(false);
+});

@@ -20,6 +20,15 @@ export interface DedupOptions {
   readonly clientsMax: number;
 }
 
+/** A commit that is sent again. */
+export interface Resend {
+  readonly commitId: CommitId;
+  /** An earlier attempt can only have been applied after this versionstamp. */
+  readonly firstSentAfter: Versionstamp;
+  /** An upper bound on the other clients whose commits will be applied between now and the resend. */
+  readonly clientsAhead: number;
+}
+
 /** What one transaction changed in the table. Immutable. */
 export interface DedupChanges {
   readonly evicted: ReadonlySet<ClientId>;
@@ -42,6 +51,22 @@ export class DedupTable {
   /** Starts staging one transaction's changes. One stage at a time; an uncommitted stage is discarded. */
   stage(): DedupStage {
     return new DedupStage(this.#sessions, this.#options);
+  }
+
+  /** Whether the table would deduplicate the resend if an earlier attempt was applied. */
+  recognizes({ commitId, firstSentAfter, clientsAhead }: Resend): boolean {
+    const session = this.#sessions.get(commitId.clientId);
+    // A session without the result may have been opened by a later commit, after an eviction.
+    const usedAfter = session?.results.has(commitId.sequence) ? session.lastUsed : firstSentAfter;
+    // Evictions take the oldest sessions. If one from before that use remains, none from after it was evicted.
+    let evictions = this.#sessions.size + clientsAhead - this.#options.clientsMax;
+    for (const { lastUsed } of this.#sessions.values()) {
+      if (evictions < 0 || compareVersionstamps(lastUsed, usedAfter) > 0) {
+        break;
+      }
+      evictions--;
+    }
+    return evictions < 0;
   }
 
   /** Merges a stage's changes, after its transaction has committed. */

@@ -46,6 +46,11 @@ type Asked =
       readonly command?: Uint8Array;
       /** Makes the write's expiries and delivery times durations since this time; the leader counts them from its own. */
       readonly timesFromMs?: WallMs;
+      /**
+       * Marks a resend: an earlier attempt may have been applied, after this versionstamp. The leader refuses it with
+       * `sequence_reused` if deduplication might not recognize it. Never in the log.
+       */
+      readonly firstSentAfter?: Versionstamp;
       /** The client's remaining timeout, in ms. */
       readonly timeoutMs: number;
     }

@@ -36,7 +36,7 @@ export function commitRecordsOf(entry: Entry): readonly CommitRecord[] {
 
 /** Yields the records of entries from..to in batches; stops early if the log is compacted meanwhile. */
 export function* commitRecordsBetween(
-  log: CommittedLog,
+  log: Pick<CommittedLog, "entries">,
   from: LogIndex,
   to: LogIndex,
 ): Generator<readonly CommitRecord[]> {

@@ -18,6 +18,7 @@ function workWithDueTake() {
     stalledDisk: { tick: () => undefined },
     router: {
       takeDue: () => looks.push("looked"),
+      waiting: [],
       propose: () => undefined,
       takesWakeAtMs: () => NOW,
     },

@@ -1,4 +1,13 @@
-import { addMs, createInstantMs, parseClientId, parseDatacenterId, parseRegion } from "@kvorum/base";
+import {
+  addMs,
+  createEpoch,
+  createInstantMs,
+  createLogIndex,
+  parseClientId,
+  parseDatacenterId,
+  parseRegion,
+} from "@kvorum/base";
+import { createVersionstamp } from "@kvorum/keyspace";
 import type { Operation, Outcome } from "@kvorum/kv";
 import { expect, test } from "vitest";
 import { FORWARD_QUIET_MS_MAX, LONG_POLL_FORWARD_MS, LONG_POLL_RESERVE_MS } from "../limits.ts";
@@ -28,6 +37,7 @@ function forwarderWithSent() {
       onMessage: () => undefined,
     },
     startMs,
+    (peer) => (peer === leader ? 8 : 9),
   );
   const outcomes: Outcome[] = [];
   const request = (operation: Operation): Request =>
@@ -101,6 +111,7 @@ test("Forwarder: a restarted process uses different request ids", () => {
     const later = new Forwarder(
       { send: (to, message) => void sent.push({ to, message }), onMessage: () => undefined },
       createInstantMs(atMs),
+      () => 9,
     );
     later.send(request(read), leader, startMs);
     const [first] = sent;
@@ -141,4 +152,17 @@ test("Forwarder: after an unanswered commit is retried, a rejection leaves its o
     startMs,
   );
   expect(outcomes).toMatchObject([{ kind: "failed", code: "outcome_unknown" }]);
+});
+
+test("Forwarder: marks its own resend of a commit, but not for a peer that cannot decode the mark", () => {
+  const { forwarder, sent, request } = forwarderWithSent();
+  const write = { commitId: { clientId: CLIENT, sequence: 1, finishedBelow: 1 }, checks: [], mutations: [] };
+  const commit = request({ kind: "commit", write, timeoutMs: 5000 });
+  commit.acceptedAfter = { epoch: createEpoch(0), index: createLogIndex(7) };
+  forwarder.send(commit, successor, startMs);
+  forwarder.missing(FIRST_ID);
+  forwarder.send(commit, successor, startMs);
+  forwarder.send(commit, leader, startMs);
+  const marks = sent.map(({ message }) => "operation" in message && Reflect.get(message.operation, "firstSentAfter"));
+  expect(marks).toEqual([undefined, createVersionstamp({ ...commit.acceptedAfter, position: 0 }), undefined]);
 });

@@ -1,6 +1,8 @@
 // One client operation in flight at a node, from submit to its single response.
 import { addMs, type DatacenterId, type ErrorCode, type InstantMs, KvorumError, type Region } from "@kvorum/base";
+import { createVersionstamp, type Versionstamp } from "@kvorum/keyspace";
 import {
+  type AppliedPosition,
   type AtomicWrite,
   type ClientSource,
   failedOutcome,
@@ -43,6 +45,8 @@ export class Request {
   wasDispatched = false;
   /** The request was retried after an unanswered attempt that may have taken effect, so a rejection is not definitive. */
   mayHaveApplied = false;
+  /** What this node had applied when it accepted the request. */
+  acceptedAfter: AppliedPosition | undefined;
   /** Leader hints that it has followed since it was last routed. */
   redirects = 0;
   /** A session read waits locally for its bookmark until this time, and is then forwarded to the leader. */
@@ -77,6 +81,16 @@ export class Request {
 
   get answered(): boolean {
     return this.#onOutcome === undefined;
+  }
+
+  /** Of a commit that its client or this node has resent: a versionstamp from before its first attempt. */
+  get firstSentAfter(): Versionstamp | undefined {
+    const { operation, acceptedAfter } = this;
+    if (operation.kind !== "commit") {
+      return undefined;
+    }
+    const resentAfter = this.mayHaveApplied ? acceptedAfter : undefined;
+    return operation.firstSentAfter ?? (resentAfter && createVersionstamp({ ...resentAfter, position: 0 }));
   }
 
   /** The first outcome wins; a later one, from a retry, is dropped. */

@@ -1,5 +1,6 @@
 // A client's connection to the Kv service of one node.
 import { parseDatacenterId, parseRegion } from "@kvorum/base";
+import { versionstampFromBytes } from "@kvorum/keyspace";
 import { realTime } from "@kvorum/runtime";
 import type { ClusterView, DatacenterAddress, KvConnection, KvConnectionOptions, Pong } from "../connections.ts";
 import { MessageFields } from "../protobuf-reader.ts";
@@ -36,6 +37,7 @@ function decodeDiscoverResponse(fields: MessageFields): ClusterView {
     datacenters: fields.messages(4).map(decodeDatacenterInfo),
     answeredBy: parseDatacenterId(fields.string(5)),
     history: fields.string(6),
+    ...parseApplied(fields.bytes(9)),
     hearsOtherHistory: fields.bool(7),
     emulatesWan: fields.bool(8),
   };
@@ -56,8 +58,13 @@ function decodePingResponse(fields: MessageFields): Omit<Pong, "rttMs"> {
     datacenter: parseDatacenterId(fields.string(1)),
     ready: fields.bool(2),
     history: fields.string(4),
+    ...parseApplied(fields.bytes(5)),
     leader: parseLeader(fields.string(3)),
   };
+}
+
+function parseApplied(bytes: Buffer | undefined): Pick<Pong, "applied"> {
+  return bytes === undefined ? {} : { applied: versionstampFromBytes(Uint8Array.from(bytes)) };
 }
 
 function parseLeader(name: string): Pong["leader"] {

@@ -329,6 +329,8 @@ export interface SessionFrame {
   readonly receipt?: number;
   /** In that answer: the receipt came too late, so the messages go to another listener. */
   readonly withdrawn?: boolean;
+  /** Of resent commits, each: varint request id, a versionstamp from before the first attempt. Absent when none is resent. */
+  readonly resends?: Buffer;
 }
 
 export interface DatacenterInfo {
@@ -353,6 +355,8 @@ export interface DiscoverResponse {
   readonly hearsOtherHistory: boolean;
   /** The WAN is emulated, so all datacenters are equally near a client that names no region, whatever its pings measure. */
   readonly emulatesWan: boolean;
+  /** a versionstamp that precedes that of every commit that is sent from now on */
+  readonly applied?: Buffer;
 }
 
 export interface PingResponse {
@@ -363,4 +367,6 @@ export interface PingResponse {
   readonly leader: string;
   /** as in DiscoverResponse */
   readonly history: string;
+  /** as in DiscoverResponse */
+  readonly applied?: Buffer;
 }

@@ -77,8 +77,15 @@ export function createKvService(options: KvServiceOptions): HandlersOf<KvService
     }),
     Ping: unary(async (_request, call) => {
       await roundTripTo(callerOf(call));
-      const { leader, history = "" } = services.discover();
-      return { datacenter: identity.datacenter, ready: services.acceptsOperations(), leader: leader ?? "", history };
+      const { leader, history = "", applied } = services.discover();
+      const ready = services.acceptsOperations();
+      return {
+        datacenter: identity.datacenter,
+        ready,
+        leader: leader ?? "",
+        history,
+        ...(applied && { applied: Buffer.from(applied) }),
+      };
     }),
   };
 }
@@ -153,12 +160,13 @@ function openSession({ intake, sessions, connections }: KvServiceOptions, call: 
   });
 }
 
-function clusterViewToMessage({ datacenters, leader, ...same }: ClusterView): DiscoverResponse {
+function clusterViewToMessage({ datacenters, leader, applied, ...same }: ClusterView): DiscoverResponse {
   return {
     history: "",
     hearsOtherHistory: false,
     emulatesWan: false,
     ...same,
+    ...(applied && { applied: Buffer.from(applied) }),
     leader: leader ?? "",
     datacenters: datacenters.map(({ grpc, http, ...place }) => ({ ...place, grpcAddress: grpc, httpAddress: http })),
   };

@@ -225,7 +225,7 @@ export class Session {
 
 function decode(frame: SessionFrame): readonly OperationItem[] | KvorumError {
   try {
-    return decodeOperations(frame.packed, frame.traces, frame.options);
+    return decodeOperations(frame.packed, frame.traces, frame.options, frame.resends);
   } catch (error) {
     return KvorumError.from(error);
   }
