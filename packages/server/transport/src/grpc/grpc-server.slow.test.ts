@@ -337,7 +337,12 @@ test("gRPC server: discover, ping and admin calls return the node's results", as
   await using node = await run();
   const connection = node.connect();
   expect(await connection.discover(TIMEOUT_MS)).toEqual(createFakeServices().discover());
-  expect(await connection.ping(TIMEOUT_MS)).toMatchObject({ datacenter: "dc-a", ready: true, leader: "dc-a" });
+  expect(await connection.ping(TIMEOUT_MS)).toMatchObject({
+    datacenter: "dc-a",
+    ready: true,
+    leader: "dc-a",
+    applied: createFakeServices().discover().applied,
+  });
   const admin = connectAdmin(node.address);
   expect(await admin.getStatus()).toEqual(FAKE_STATUS);
   const changes = [{ from: "here", to: null, bothWays: true, partitioned: true, rttMs: 12.5 }];

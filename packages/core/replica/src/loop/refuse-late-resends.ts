@@ -4,8 +4,8 @@ import { type ClientId, createLogIndex } from "@kvorum/base";
 import { DEDUP_CLIENTS_MAX } from "@kvorum/kv";
 import type { Applier } from "../apply/applier.ts";
 import { commitRecordsBetween } from "../apply/commit-records.ts";
+import type { Request } from "../requests/request.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
-import type { Request } from "./request.ts";
 
 type Waiting = readonly { readonly request: Request }[];
 type Applied = Pick<Applier, "appliedIndex" | "recognizes">;
