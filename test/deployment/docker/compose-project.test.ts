@@ -1,6 +1,6 @@
 // Which containers `--cluster compose` addresses, when several directories use one engine. environments.test.ts follows the manual in them.
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { createSharedDirectory } from "@kvorum/runtime/testing";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { REPOSITORY_DIRECTORY } from "../../repository/tidy/source-files.ts";
@@ -58,6 +58,34 @@ test.for([
   }
   expect(await mustRun(running, "kvorum status --cluster compose")).toContain("1 of 1 datacenters up");
 });
+
+test("compose up: a stopped cluster stays with its directory, also after a move, until its data is deleted", async () => {
+  const name = `${NAME}-stopped`;
+  const [owner, moved, other] = [
+    join(root, "owner", name),
+    join(root, "owner", "moved", name),
+    join(root, "job", name),
+  ];
+  const up = "kvorum compose up --topology one.yaml --port-offset 11100";
+  await Promise.all([owner, other].map((it) => createProject(it)));
+  onTestFinished(async () => {
+    for (const directory of [owner, moved, other].filter((it) => existsSync(it))) {
+      await shell(directory, "kvorum compose down --volumes");
+    }
+  });
+  await mustRun(owner, `${up}; kvorum set '["a"]' 4711 --cluster compose; kvorum compose down`);
+  for (const command of [up, "kvorum compose up --topology eastus,westus2 --empty", "kvorum compose down --volumes"]) {
+    const { exitCode, output } = await shell(other, command);
+    expect(output).toMatch(new RegExp(`belongs to another directory, ${owner}\n.*COMPOSE_PROJECT_NAME`));
+    expect(exitCode).toBe(2);
+  }
+  mkdirSync(dirname(moved));
+  renameSync(owner, moved);
+  expect(await mustRun(moved, up)).toMatch(/^data +1 record/m);
+  // This leaves the record of the owner.
+  await mustRun(moved, `docker compose -f ${FILE} down -v -t 0`);
+  expect(await mustRun(other, up)).toContain("no records yet");
+}, 900_000);
 
 test("compose up: gives the command that frees the ports of another project's cluster", async () => {
   const directory = await createProject(join(root, "next-job"));

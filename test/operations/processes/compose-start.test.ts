@@ -1,4 +1,4 @@
-// What `kvorum compose up` does before a container starts. A stub takes the place of Docker, and fails at `up`.
+// What commands do before a container starts, or without an engine. A stub takes the place of Docker, and fails at `up`.
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, test, vi } from "vitest";
@@ -11,6 +11,7 @@ primaryRegion: eastus
 regions: [{ region: eastus, datacenters: [a] }, { region: westus2, datacenters: [b] }]
 links: [{ a: eastus, b: westus2, rttMs: 60 }]
 `;
+const ONE_DATACENTER = "{ name: one, primaryRegion: eastus, regions: [{ region: eastus, datacenters: [a] }] }";
 
 beforeEach(({ skip }) => {
   skip(process.platform === "win32", "the docker stub is a shell script");
@@ -55,4 +56,39 @@ test("compose up: it reports a changed topology file until the advised command h
   await upWith(changed, ...(advice ?? "").split(" "));
   expect(await upWith(changed, ...UP)).not.toContain("has changed");
   expect(await upWith(TOPOLOGY, ...UP)).toContain("has changed");
+});
+
+test("--cluster compose: without its containers, only reads reach the cluster that has the file's ports", async () => {
+  await using other = new Workplace();
+  await using workplace = new Workplace();
+  for (const { directory } of [other, workplace]) {
+    writeFileSync(join(directory, "one.yaml"), ONE_DATACENTER);
+  }
+  await other.json("up", "--detach", "--topology", "one.yaml", "--port-offset", "4110");
+  await other.json("set", '["a"]', "1");
+  stubDocker(workplace, "exit 1");
+  const { stdout } = await workplace.run("compose", "--topology", "one.yaml", "--port-offset", "4100");
+  writeFileSync(join(workplace.directory, "compose.kvorum.yaml"), stdout);
+  for (const command of ['set ["a"] 2', "fault slow-disk a --flush-ms 5", "leader --to a", "shell"]) {
+    expect(await workplace.run(...command.split(" "), "--cluster", "compose"), command).toMatchObject({
+      exitCode: 3,
+      stderr: expect.stringContaining("no Docker engine is reachable"),
+    });
+  }
+  expect(await workplace.json("get", '["a"]', "--cluster", "compose")).toMatchObject({ value: 1 });
+  expect((await workplace.run("doctor", "--cluster", "compose")).stdout).toContain("leader: a");
+  stubDocker(workplace, '[ "$1" != compose ]');
+  expect(await workplace.run("adversary", "on", "--bound", "2s", "--cluster", "compose")).toMatchObject({
+    exitCode: 3,
+    stderr: expect.stringContaining("has no containers"),
+  });
+});
+
+test("--cluster compose: a service of the cluster needs no engine", async () => {
+  await using workplace = new Workplace();
+  stubDocker(workplace, "exit 1");
+  vi.stubEnv("KVORUM_CLUSTER_SIDE", "inside");
+  // It gets as far as reading its scenario, which precedes any connection.
+  const { stderr } = await workplace.run("run", "absent.yaml", "--cluster", "compose");
+  expect(stderr).toContain("absent.yaml");
 });

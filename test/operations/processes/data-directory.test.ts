@@ -40,28 +40,6 @@ test("--data: Git ignores a new or restored directory, until the user removes th
   expect(listTokenFiles(place)).toEqual([]);
 });
 
-test.for(["deploy", "us-east-1,eu-west-1"])(
-  "--data: the advice for a stopped cluster starts all of %s",
-  async (topology) => {
-    await using place = new Workplace();
-    await place.json("up", "--detach", "--data", "data", "--topology", topology);
-    await place.json("set", '["kept"]', "1");
-    await place.json("down");
-    const { stderr } = await place.run("get", '["kept"]', "--cluster", "data");
-    const advice = /to start the cluster: kvorum fault restart (\S+) --cluster (\S+), then the same for (.*)/.exec(
-      stderr,
-    );
-    expect(advice, stderr).not.toBeNull();
-    const [, primary = "", cluster = "", others = ""] = advice ?? [];
-    for (const region of [primary, ...others.split(", ")]) {
-      await place.json("fault", "restart", region, "--cluster", cluster);
-    }
-    expect(await place.json("get", '["kept"]', "--cluster", "data")).toMatchObject({ value: 1 });
-    await place.json("set", '["kept"]', "2", "--cluster", "data");
-    await place.json("down", "--cluster", "data");
-  },
-);
-
 test("--data: the root of a repository is not ignored, but the files with its token are", async () => {
   await using place = new Workplace();
   git(place, "init", "--quiet");

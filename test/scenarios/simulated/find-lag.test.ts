@@ -144,7 +144,7 @@ test("--lag: a built-in scenario that is tied to its regions takes it, in a run 
 test.for([
   ["run adversary --on sim --lag 2s", "its only region is the primary"],
   ["run last-week --on sim --lag 2s", "a sampled run cannot estimate"],
-  ["run bank --lag 2s --cluster compose", "--lag cannot change a running cluster"],
+  ["run bank --lag 2s --cluster data", "--lag cannot change a running cluster"],
   ["sweep bank --lag 2s --find lag", "omit --lag"],
   ["sweep bank --find lag=1s..1h", "from 0 to 10m"],
   ["sweep bank --find lag.Virginia", "it is the primary region"],

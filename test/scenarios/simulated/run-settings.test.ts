@@ -48,7 +48,7 @@ test.for([
   ["--set duraton=5s", "did you mean duration?"],
   ["--set duration=soon --on sim --seeds 1..2", "duration=soon: "],
   ["--set regions=us-east4", "no setting regions"],
-  ["--set topology.primaryRegion=europe-west3 --cluster compose", "omit --cluster"],
+  ["--set topology.primaryRegion=europe-west3 --cluster data", "omit --cluster"],
 ] as const)("run %s is refused", async ([flags, message]) => {
   await using place = new Workplace();
   const result = await place.run("run", "replication-lag", ...flags.split(" "));

@@ -6,6 +6,7 @@ import type { CliContext, ExitCode } from "../frame/cli-context.ts";
 import { runInterruptible } from "../frame/run-command.ts";
 import { lagOption } from "../input/lag-option.ts";
 import { CliCommand, collect, integerBetween, processesOption, TOPOLOGY_HELP } from "../input/options.ts";
+import { portOffsetOption } from "../input/port-offset-option.ts";
 import { PORT_MAX } from "../limits.ts";
 import { DATA_DIRECTORY_DEFAULT } from "./dev/limits.ts";
 import type { DevOptions } from "./dev/run-dev.ts";
@@ -31,6 +32,7 @@ export function createDevCommand(context: CliContext): Command {
       DATA_DIRECTORY_DEFAULT,
     )
     .addOption(processesOption())
+    .addOption(portOffsetOption().conflicts("cluster"))
     .option(
       "--port <number>",
       "the port of the first copy; the others follow (default: free ports from 8000)",

@@ -1,20 +1,15 @@
 // kvorum compose: prints the Compose file of a topology. Its subcommands start, inspect and remove the containers.
 
 import { TOPOLOGY_DEFAULT } from "@kvorum/cluster";
-import {
-  COMPOSE_FILE_NAME,
-  composeFileOf,
-  PORT_OFFSET_MAX,
-  readComposeDirectory,
-  readDirectoryClusters,
-} from "@kvorum/launchers";
+import { COMPOSE_FILE_NAME, composeFileOf, readComposeDirectory, readDirectoryClusters } from "@kvorum/launchers";
 import { roundTripsOf } from "@kvorum/wan";
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand, runInterruptible } from "../frame/run-command.ts";
 import { loadTopologyOption } from "../frame/topology-option.ts";
 import { lagOption } from "../input/lag-option.ts";
-import { CliCommand, integerBetween, TOPOLOGY_HELP } from "../input/options.ts";
+import { CliCommand, TOPOLOGY_HELP } from "../input/options.ts";
+import { portOffsetOption } from "../input/port-offset-option.ts";
 import { composeDown } from "./compose/compose-down.ts";
 import { type ComposeLogsOptions, composeLogs } from "./compose/compose-logs.ts";
 import { composePs } from "./compose/compose-ps.ts";
@@ -99,13 +94,6 @@ function createDownCommand(context: CliContext): Command {
     .action((options: OutputOptions & { readonly volumes?: boolean }) =>
       runCommand(context, options, () => composeDown(context, options)),
     );
-}
-
-function portOffsetOption(): Option {
-  return new Option(
-    "--port-offset <number>",
-    "add this to every published port, to run beside another project",
-  ).argParser(integerBetween(0, PORT_OFFSET_MAX));
 }
 
 /** Commander gives an option to the first command that has it, wherever it stands. */

@@ -3,7 +3,7 @@
 import { relative } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { KvorumError, shellWord } from "@kvorum/base";
-import { type ClusterStatus, clusterFlagOf, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
+import { type ClusterStatus, clusterFlagOf, mergeProblems, nodeProblems, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import {
   type ClusterRecord,
   findProcess,
@@ -38,8 +38,9 @@ import { otherClusterText } from "../frame/other-cluster.ts";
 import { type CommandReport, type OutputOptions, runInterruptible, writeReport } from "../frame/run-command.ts";
 import { loadTopologyOption } from "../frame/topology-option.ts";
 import { durationMsBetween, wholeMsBetween } from "../input/duration-argument.ts";
-import { type Lags, lagOption, withLags } from "../input/lag-option.ts";
+import { lagOption, withLags } from "../input/lag-option.ts";
 import { CliCommand, integerBetween, processesOption, seedOption, TOPOLOGY_HELP } from "../input/options.ts";
+import { portOffsetOption } from "../input/port-offset-option.ts";
 import { ADVERSARY_BOUND_MS_MIN, READER_PAUSE_MS, REGION_LEASE_MS_MIN } from "../limits.ts";
 import { restoreBackup } from "../operations/restore.ts";
 import type { Paint } from "../output/paint.ts";
@@ -47,22 +48,16 @@ import { formatTable } from "../output/table.ts";
 import { openOption } from "./console.ts";
 import { describeReadyCluster } from "./ready-block.ts";
 import { type ShownCluster, showCluster } from "./show-cluster.ts";
+import { type ClusterOptions, SEED_DEFAULT, upOptionsOf } from "./up-options.ts";
 
-interface UpOptions extends OutputOptions {
-  readonly topology: string;
-  readonly lag?: Lags;
+interface UpOptions extends OutputOptions, ClusterOptions {
   readonly data?: string;
   readonly restore?: string;
   readonly newPorts?: boolean;
-  readonly processes?: number;
+  readonly portOffset?: number;
   readonly wan: boolean;
   readonly detach?: boolean;
   readonly seed: number;
-  readonly leaseReads?: boolean;
-  readonly pauseTimers?: boolean;
-  readonly regionLease?: number;
-  readonly logKept?: number;
-  readonly adversary?: number;
   readonly console: boolean;
   readonly open?: boolean;
 }
@@ -78,6 +73,7 @@ export function createUpCommand(context: CliContext): Command {
     )
     .option("--restore <backup>", "initialize the empty --data directory from a `kvorum backup` file")
     .option("--new-ports", "use free ports instead of the saved ones, to run beside another cluster")
+    .addOption(portOffsetOption().conflicts("newPorts"))
     .option("--pause-timers", "expire no keys and deliver no queue messages in this run, to inspect restored data")
     .option("--no-wan", "disable the emulated WAN, so that links add no latency")
     .addOption(processesOption())
@@ -106,7 +102,7 @@ export function createUpCommand(context: CliContext): Command {
     )
     .addOption(openOption().conflicts(["detach"]))
     .addOption(new Option("--no-console", "do not serve the console").conflicts(["open"]))
-    .addOption(seedOption().default(1))
+    .addOption(seedOption().default(SEED_DEFAULT))
     .sharedOptions("json")
     .examples(
       "kvorum up --open",
@@ -174,10 +170,12 @@ async function restoreFirst(context: CliContext, options: UpOptions, interruptio
 async function launch(context: CliContext, options: UpOptions, interruption: Interruption): Promise<LaunchedCluster> {
   const topology = withLags(loadTopologyOption(context, options.topology, options), options.lag);
   const { progress } = context;
-  using address = new ProjectAddress(context.directory, { takesNewPorts: options.newPorts ?? false });
+  const { newPorts = false, portOffset } = options;
+  using address = new ProjectAddress(context.directory, { takesNewPorts: newPorts || portOffset !== undefined });
   const others = findRunningClusters(context.directory);
   const launched = await launchCluster({
     address,
+    portOffset,
     startDirectory: context.directory,
     topology,
     dataDirectory: options.data,
@@ -186,6 +184,7 @@ async function launch(context: CliContext, options: UpOptions, interruption: Int
     processes: options.processes,
     adversaryBoundMs: options.adversary ?? null,
     settings: settingsFrom(options),
+    upOptions: upOptionsOf(context.directory, options),
     detached: options.detach ?? false,
     signal: interruption.signal,
     onProgress: progress.show,
@@ -200,19 +199,8 @@ async function launch(context: CliContext, options: UpOptions, interruption: Int
   if (others[0] !== undefined) {
     warn(otherClusterText(others[0], { startDirectory: context.directory, nowMs: Date.now() }));
   }
-  for (const message of launched.ignored) {
-    warn(message);
-  }
-  for (const { datacenter } of launched.status.datacenters.filter(({ node }) => node?.isDiskFull)) {
-    warn(`the disk of ${datacenter} is full, so it takes no new data: enlarge the disk, or remove other files from it`);
-  }
-  for (const datacenter of launched.unstarted) {
-    warn(`the disk of ${datacenter} is full, so it was not started: free some space there, and restart the cluster`);
-  }
-  if (!launched.isListed) {
-    warn(
-      `neither this directory nor your state directory is writable, so other commands need --cluster ${shellWord(launched.record.directory)}`,
-    );
+  for (const warning of warningsOf(launched)) {
+    warn(warning);
   }
   // A running cluster keeps the project's address.
   if (others.some(({ accessToken }) => accessToken === address.accessToken)) {
@@ -226,6 +214,27 @@ async function launch(context: CliContext, options: UpOptions, interruption: Int
     warn(`the next start may have other ports: cannot write ${address.file}: ${KvorumError.from(error).message}`);
   });
   return launched;
+}
+
+function warningsOf({ record, status, ignored, unstarted, isListed }: LaunchedCluster): readonly string[] {
+  const nodes = status.datacenters.flatMap(({ node }) => node ?? []);
+  const ofSettings = mergeProblems(nodeProblems(nodes, "").filter(({ check }) => check === "settings"));
+  const unlisted = `neither this directory nor your state directory is writable, so other commands need --cluster ${shellWord(record.directory)}`;
+  return [
+    ...ignored,
+    ...ofSettings.map(({ what, remedy }) => `${what}; ${remedy}`),
+    ...nodes
+      .filter(({ isDiskFull }) => isDiskFull)
+      .map(
+        ({ datacenter }) =>
+          `the disk of ${datacenter} is full, so it takes no new data: enlarge the disk, or remove other files from it`,
+      ),
+    ...unstarted.map(
+      (datacenter) =>
+        `the disk of ${datacenter} is full, so it was not started: free some space there, and restart the cluster`,
+    ),
+    ...(isListed ? [] : [unlisted]),
+  ];
 }
 
 /** The usual holder of a saved port is the project's own cluster, which the user has forgotten. */

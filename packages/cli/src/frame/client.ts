@@ -1,6 +1,6 @@
 // A client of a local cluster for the duration of one command.
 
-import { formatRoughMs, KvorumError, type Region, shellWord } from "@kvorum/base";
+import { formatRoughMs, KvorumError, type Region } from "@kvorum/base";
 import { ofOneHistory } from "@kvorum/cluster";
 import {
   ClusterConnections,
@@ -160,12 +160,12 @@ function regionFrom({ topology }: ClusterRecord, { region }: Pick<ClientOptions,
 async function addressesOf(record: ClusterRecord): Promise<readonly string[]> {
   const running = await runningNodes(record);
   if (running.length === 0) {
-    const remedy = `to restart it: kvorum up --detach --data ${shellWord(record.directory)}`;
+    const start = record.site.startCommandOf?.(record);
     throw new KvorumError(
       "unreachable",
       `none of the ${record.datacenters.length} nodes of ${record.directory} is running`,
       {
-        ...(record.keepsData ? { remedy } : {}),
+        ...(start === undefined ? {} : { remedy: `to start the cluster: ${start}` }),
       },
     );
   }

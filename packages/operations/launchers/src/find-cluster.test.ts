@@ -71,7 +71,14 @@ test("mustFindCluster: none runs", async () => {
 
 test("mustFindCluster: says how to restart a detached cluster whose datacenters have all ended", async () => {
   const topology = loadTopology(directory, "us-east-1,eu-west-1,ap-south-1");
-  await writeLocalCluster({ id: "dead", directory: join(clustersDirectoryOf(directory), "dead"), topology });
+  const dead = await writeLocalCluster({
+    id: "dead",
+    directory: join(clustersDirectoryOf(directory), "dead"),
+    topology,
+  });
+  const child = await start(dead);
+  child.kill("SIGKILL");
+  await once(child, "exit");
   const remedy = expect.stringMatching(
     /kvorum fault restart us-east-1 --cluster .*, then the same for eu-west-1, ap-south-1\n/,
   );

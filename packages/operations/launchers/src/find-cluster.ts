@@ -8,10 +8,11 @@ import { COMPOSE_CLUSTER, readComposeCluster } from "./compose/compose-cluster.t
 import { hasComposeCluster, hasComposeFile } from "./compose/compose-directory.ts";
 import { COMPOSE_UP } from "./compose/compose-file.ts";
 import { readHostCluster } from "./hosts/host-cluster.ts";
-import { type ClusterRecord, restartStepsOf } from "./live/cluster-record.ts";
+import type { ClusterRecord } from "./live/cluster-record.ts";
 import { isClusterAlive, isStopping } from "./processes/cluster-processes.ts";
 import { followDataLink } from "./processes/data-link.ts";
 import { readClusterRecord } from "./processes/process-site.ts";
+import { startCommandOf } from "./processes/start-command.ts";
 import { findClusters } from "./processes/started-clusters.ts";
 
 /** A URL, or a host with a port. */
@@ -76,5 +77,5 @@ function isStarted(record: ClusterRecord): boolean {
 }
 
 function describeRestart(record: ClusterRecord): string {
-  return `to restart the one whose datacenters have all ended: ${restartStepsOf(record)}\n`;
+  return `to restart the one whose datacenters have all ended: ${startCommandOf(record)}\n`;
 }

@@ -18,6 +18,8 @@ export interface ManagedClusterOptions {
   readonly topology: Topology;
   readonly dataDirectory: string;
   readonly processes: number | undefined;
+  readonly portOffset: number | undefined;
+  readonly upOptions: readonly string[];
   readonly signal: AbortSignal;
   /** Receives a function that kills the nodes, as soon as there are any. */
   readonly onKillable: (kill: () => void) => void;
@@ -32,7 +34,7 @@ export async function startManagedCluster(
   context: CliContext,
   options: ManagedClusterOptions,
 ): Promise<ManagedCluster> {
-  const { topology, dataDirectory, processes, signal, onKillable } = options;
+  const { topology, dataDirectory, processes, portOffset, upOptions, signal, onKillable } = options;
   const named = resolve(context.directory, dataDirectory);
   const { progress } = context;
   try {
@@ -44,6 +46,8 @@ export async function startManagedCluster(
       topology,
       dataDirectory,
       processes,
+      portOffset,
+      upOptions,
       signal,
       seed: 1,
       wan: true,

@@ -23,6 +23,7 @@ import { Databases, planInvocation, SessionRecorder, SourceFiles, Supervisor } f
 import { type Baseline, writeRecording } from "@kvorum/supervisor/races";
 import { createLatencyMatrix, regionCodeOf, resolveClientRegion, type Topology } from "@kvorum/wan";
 import { showCluster } from "../../cluster/show-cluster.ts";
+import { upOptionsOf } from "../../cluster/up-options.ts";
 import type { CliContext } from "../../frame/cli-context.ts";
 import { isPageWanted, openAddress } from "../../frame/console-address.ts";
 import { EXIT_INTERRUPTED, type Interruption } from "../../frame/interruption.ts";
@@ -45,6 +46,7 @@ export interface DevOptions extends OutputOptions, BaselineOptions {
   readonly lag?: Lags;
   readonly data: string;
   readonly processes?: number;
+  readonly portOffset?: number;
   readonly port?: number;
   readonly out?: string;
   readonly maxRoundTrips?: number;
@@ -188,6 +190,8 @@ async function startOwnCluster(
     signal: interruption.signal,
     onKillable,
     processes: options.processes,
+    portOffset: options.portOffset,
+    upOptions: upOptionsOf(context.directory, options),
   });
   opened.use(own);
   return own.record;

@@ -6,13 +6,14 @@ import {
   findDataOwner,
   forgetDataOwner,
   isSamePath,
+  OWN_PROJECT_ADVICE,
   readComposeDirectory,
   readDirectoryClusters,
   recordDataOwner,
-  releaseAdvice,
   removeContainers,
   removeVolumes,
   requireEngine,
+  requireOwnVolumes,
 } from "@kvorum/launchers";
 import type { CliContext } from "../../frame/cli-context.ts";
 import type { CommandReport } from "../../frame/run-command.ts";
@@ -69,22 +70,18 @@ export async function composeDown(
 
 /** @throws KvorumError invalid_config — a cluster was stopped in another directory, or may run in one */
 function requireOwnData({ path, clusters }: DirectoryClusters): void {
-  const separate = "to give this directory its own project, set COMPOSE_PROJECT_NAME in .env";
-  for (const { project, containers } of clusters) {
-    const attempt = `cannot delete the data of the Compose project ${project}`;
+  for (const cluster of clusters) {
+    const { project, containers } = cluster;
+    const attempt = `cannot delete the volumes of the Compose project ${project}`;
+    requireOwnVolumes(cluster, { path, attempt });
     const owner = findDataOwner({ project, path });
-    if (containers.length === 0 && owner?.isHere === false) {
-      throw new KvorumError("invalid_config", `${attempt}: it belongs to another directory, ${owner.path}`, {
-        remedy: [`to delete it, run this command there; ${separate}`, ...releaseAdvice({ project, path })].join("\n"),
-      });
-    }
     const unconfirmed = containers.find(
       ({ expectsOwner, directory }) => expectsOwner && !existsSync(directory) && !owner?.startedIn.includes(directory),
     );
     if (unconfirmed !== undefined) {
       const found = `it was started in ${unconfirmed.directory}, which does not exist here and may be another job's checkout`;
       throw new KvorumError("invalid_config", `${attempt}: ${found}`, {
-        remedy: `if the cluster is yours: npx kvorum compose down && npx kvorum compose down --volumes\n${separate}`,
+        remedy: `if the cluster is yours: npx kvorum compose down && npx kvorum compose down --volumes\n${OWN_PROJECT_ADVICE}`,
       });
     }
   }

@@ -16,7 +16,6 @@ import {
   type DirectoryCluster,
   type DirectoryClusters,
   digestOf,
-  findDataOwner,
   findPrintedFile,
   locateNodes,
   mustFindCompose,
@@ -92,6 +91,10 @@ async function prepareStart(context: CliContext, options: ComposeUpOptions): Pro
   const file = findPrintedFile(path, context.directory);
   const wanted = withLagOption(wantedBy(context, options, file), options);
   const { topology, portOffset } = wanted;
+  const same = findSameCluster(directory, topology);
+  const project = same?.project ?? mustResolve(directory.project);
+  // First, since the advice about other regions takes their data for this directory's.
+  requireOwnProject({ directory, project, topology });
   const isEmptyAccepted = options.empty ?? false;
   const other = findOtherRegions(directory, {
     topology,
@@ -104,23 +107,13 @@ async function prepareStart(context: CliContext, options: ComposeUpOptions): Pro
   }
   const text = composeFileOf(topology, { ...wanted, ...fileReferencesIn(dirname(path), wanted.topologyFile) });
   const kept = file?.isUnedited === false ? mustFit(file, wanted) : undefined;
-  const same = findSameCluster(directory, topology);
   if (isEmptyAccepted && same !== undefined) {
     throw new KvorumError("invalid_argument", "cannot start these regions empty: they already have volumes here", {
       remedy: "omit --empty to start them with their data; npx kvorum compose down --volumes deletes it",
     });
   }
-  const project = same?.project ?? mustResolve(directory.project);
   const start: ComposeStart = { directory, project, topology, program, path, hasConsole: kept?.hasConsole ?? true };
-  requireOwnProject(start);
   requireUnpaused(start);
-  const owner = directory.clusters.length > 0 ? findDataOwner({ project, path: directory.path }) : undefined;
-  if (owner?.isHere === false) {
-    warn(
-      context,
-      `this directory shares the Compose project ${project}, and its data, with ${owner.path}; to separate them, set COMPOSE_PROJECT_NAME in .env`,
-    );
-  }
   warn(context, file !== undefined && options.topology === undefined ? changedTopologyText(context, file) : null);
   if (kept === undefined) {
     await requireFreePorts(start, portOffset, (free) => upCommandOf({ ...options, portOffset: free }, isEmptyAccepted));

@@ -15,7 +15,7 @@ export interface Problem {
 
 export interface NodeProblem extends Problem {
   /** The doctor's check that reports it. */
-  readonly check: "members" | "lag" | "disks" | "faults";
+  readonly check: "members" | "settings" | "lag" | "disks" | "faults";
 }
 
 const WAIT = "wait for it before you stop another datacenter; if it does not finish, check its link and its disk";
@@ -86,24 +86,36 @@ export function nodeProblems(nodes: readonly ClusterNodeStatus[], clusterFlag: s
     if (node.epoch < epoch) {
       add("warning", "lag", `still in epoch ${node.epoch}`, "check its links to the leader");
     }
-    if (node.isDiskFull) {
-      add(
-        "bad",
-        "disks",
-        "its disk is full",
-        "delete data, enlarge the disk or remove other files; writes then resume",
-      );
+    for (const [what, remedy] of diskProblemsOf(node)) {
+      add("bad", "disks", what, remedy);
     }
-    if (runtime?.isCheckpointFailing === true) {
-      add("bad", "disks", "no space for a checkpoint, so the log is not compacted", "delete data or enlarge the disk");
-    }
-    if ((runtime?.stateRepairs ?? 0) > 0) {
-      const remedy = "check its disk and memory; a restart clears this finding";
-      add("bad", "disks", "its state was corrupt, and was repaired", remedy);
+    if (runtime?.pausesTimers === true) {
+      const remedy = "to resume them, stop the cluster and start it without --pause-timers or KVORUM_PAUSE_TIMERS";
+      add("warning", "settings", "timers are paused: no key expires, and no queue message is delivered", remedy);
     }
     if (adversaryBoundMs !== null) {
       add("warning", "faults", describeAdversary(adversaryBoundMs), `kvorum adversary off${clusterFlag}`);
     }
+  }
+  return problems;
+}
+
+function diskProblemsOf({
+  isDiskFull,
+  runtime,
+}: ClusterNodeStatus): readonly (readonly [what: string, remedy: string])[] {
+  const problems: [string, string][] = [];
+  if (isDiskFull) {
+    problems.push(["its disk is full", "delete data, enlarge the disk or remove other files; writes then resume"]);
+  }
+  if (runtime?.isCheckpointFailing === true) {
+    problems.push(["no space for a checkpoint, so the log is not compacted", "delete data or enlarge the disk"]);
+  }
+  if ((runtime?.stateRepairs ?? 0) > 0) {
+    problems.push([
+      "its state was corrupt, and was repaired",
+      "check its disk and memory; a restart clears this finding",
+    ]);
   }
   return problems;
 }

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
-import { mustExist, shellWord } from "@kvorum/base";
+import { KvorumError, mustExist, shellWord } from "@kvorum/base";
 import type { Topology } from "@kvorum/wan";
 import type { ClusterRecord } from "../live/cluster-record.ts";
 import { type Address, findAddresses } from "./compose-addresses.ts";
@@ -14,7 +14,7 @@ import {
   readComposeDirectory,
   readReachableDirectory,
 } from "./compose-directory.ts";
-import { CONTAINER_PORTS, portOffsetsOf, wanNetworkOf } from "./compose-file.ts";
+import { COMPOSE_UP, CONTAINER_PORTS, portOffsetsOf, wanNetworkOf } from "./compose-file.ts";
 import { type ComposeModel, readFileModel, topologyOf, unlessRefused } from "./compose-model.ts";
 import { ComposeSite } from "./compose-site.ts";
 import { hasEngine } from "./docker.ts";
@@ -38,9 +38,9 @@ interface ComposeLayout {
  * @throws what findClusterModel and findAddresses throw
  */
 export function readComposeCluster(startDirectory: string): ClusterRecord & { readonly site: ComposeSite } {
-  const side = process.env.KVORUM_CLUSTER_SIDE === "inside" ? "inside" : "outside";
+  const side = readSide();
   const { project, command, accessToken, topology, addressOf } =
-    side === "inside" ? layoutInside() : layoutOutside(startDirectory);
+    side === "inside" ? layoutInside() : layoutOutside(startDirectory, listContainers(startDirectory));
   return {
     id: COMPOSE_CLUSTER,
     directory: faultsDirectoryOf(project),
@@ -58,6 +58,31 @@ export function readComposeCluster(startDirectory: string): ClusterRecord & { re
     ),
     site: new ComposeSite({ project, wanNetwork: `${project}_${wanNetworkOf(topology)}`, side, command }),
   };
+}
+
+/**
+ * Only its containers identify a cluster: without them, any other may have the file's ports. Its own services connect by name.
+ * @throws KvorumError unreachable — no engine answers, or it has no container of the cluster
+ */
+export async function requireIdentifiableCluster(startDirectory: string): Promise<void> {
+  if (readSide() === "inside") {
+    return;
+  }
+  const attempt = "cannot change the Compose cluster";
+  if (!(await hasEngine())) {
+    throw new KvorumError(
+      "unreachable",
+      `${attempt}: no Docker engine is reachable, so another project's cluster may have its ports`,
+      { remedy: "start Docker, or get access to it, until docker ps works; commands that only read need no engine" },
+    );
+  }
+  const containers = listContainers(startDirectory);
+  const { project } = layoutOutside(startDirectory, containers);
+  if (!containers.some((it) => it.isDatacenter && it.project === project)) {
+    throw new KvorumError("unreachable", `${attempt}: it is down, and has no containers`, {
+      remedy: `to start the cluster: ${COMPOSE_UP}`,
+    });
+  }
 }
 
 /**
@@ -109,13 +134,17 @@ function modelOfContainers(newest: Container, all: readonly Container[]): Compos
   };
 }
 
+function readSide(): "inside" | "outside" {
+  return process.env.KVORUM_CLUSTER_SIDE === "inside" ? "inside" : "outside";
+}
+
 /** One per user, since a user cannot write to the directory that another has created. */
 function faultsDirectoryOf(project: string): string {
   return join(tmpdir(), `kvorum-compose-${project}-${process.getuid?.() ?? 0}`);
 }
 
-function layoutOutside(startDirectory: string): ComposeLayout {
-  const directory = readReachableDirectory(startDirectory, listContainers(startDirectory));
+function layoutOutside(startDirectory: string, containers: readonly Container[]): ComposeLayout {
+  const directory = readReachableDirectory(startDirectory, containers);
   const found = findClusterModel(directory);
   const model = found ?? readFileModel(directory.program, REPOSITORY_FILE);
   const { project, environment } = model;

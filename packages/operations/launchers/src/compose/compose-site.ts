@@ -32,7 +32,7 @@ export class ComposeSite implements Site {
   readonly kind = "containers";
   readonly startsWithWan = true;
   readonly project: ComposeProject;
-  readonly startCommand: string = COMPOSE_UP;
+  readonly startCommandOf = (): string => COMPOSE_UP;
   /** Valid until the containers are looked up again, so that changing a fault needs no engine command. */
   #instance: string | null = null;
 

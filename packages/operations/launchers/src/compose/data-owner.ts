@@ -2,11 +2,14 @@
 // directory, and only by its path, which cannot tell a moved directory from that of another CI job. So the labels of an empty volume keep
 // the owner's path and id. A label on the containers would make `docker compose` and `kvorum compose up` recreate each other's.
 import { existsSync } from "node:fs";
+import { KvorumError } from "@kvorum/base";
 import { z } from "zod";
 import { findDirectoryId } from "../processes/directory-id.ts";
 import { isSamePath } from "./canonical-path.ts";
 import { askProgram, runDocker } from "./docker.ts";
 import type { Container } from "./engine-containers.ts";
+
+export const OWN_PROJECT_ADVICE = "to give this directory its own project, set COMPOSE_PROJECT_NAME in .env";
 
 const PATH_LABEL = "kvorum.directory";
 const ID_LABEL = "kvorum.directory-id";
@@ -63,6 +66,27 @@ export function findDataOwner({ project, path }: ProjectInDirectory): DataOwner 
   // 0.10.0 recorded no id, and let a directory that is gone count as moved here.
   const isMoved = id === undefined ? !existsSync(owner) : id === findDirectoryId(path);
   return { path: owner, isHere: isMoved || isSamePath(owner, path), startedIn: JSON.parse(startedIn) };
+}
+
+/**
+ * Containers record their own directory, so only a cluster without any depends on the recorded owner.
+ * @param attempt begins the message
+ * @throws KvorumError invalid_config — the cluster was stopped in another directory
+ */
+export function requireOwnVolumes(
+  { project, containers }: { readonly project: string; readonly containers: readonly Container[] },
+  { path, attempt }: Record<"path" | "attempt", string>,
+): void {
+  const owner = containers.length === 0 ? findDataOwner({ project, path }) : undefined;
+  if (owner?.isHere === false) {
+    throw new KvorumError("invalid_config", `${attempt}: its data belongs to another directory, ${owner.path}`, {
+      remedy: [
+        OWN_PROJECT_ADVICE,
+        "to use or delete that data, run this command there",
+        ...releaseAdvice({ project, path }),
+      ].join("\n"),
+    });
+  }
 }
 
 /** The lines of a remedy, if the recorded owner is another directory that cannot be seen from here. Only the user knows what became of it. */

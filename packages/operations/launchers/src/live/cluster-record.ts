@@ -1,6 +1,6 @@
 // The record of a cluster of real datacenters: its members, their addresses, and where they run.
 
-import { type DatacenterId, KvorumError, type Region, shellWord } from "@kvorum/base";
+import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import type { FaultAction } from "@kvorum/cluster";
 import type { AdminConnection, ClientAccess } from "@kvorum/protocol";
 import { placeSuggestion, type Topology } from "@kvorum/wan";
@@ -34,6 +34,8 @@ export interface ClusterRecord {
   /** Voters and learners after the last membership change; null: as in the topology. */
   readonly configuration: Membership | null;
   readonly settings: NodeSettings;
+  /** The options, except for --data and --detach, with which `kvorum up` starts it again as it was. Only for advice. */
+  readonly upOptions?: readonly string[] | undefined;
   /**
    * HTTP ports shared by a region's datacenters, so that a client reaches a live one; none if the platform lacks
    * support, or for a region added later.
@@ -97,13 +99,6 @@ export function mustFindDatacenter(record: ClusterRecord, name: string): Datacen
   return found;
 }
 
-/** Restarts a cluster of local processes with its own options. The primary region comes first, because the others catch up from it. */
-export function restartStepsOf({ directory, topology: { primaryRegion, regions } }: ClusterRecord): string {
-  const others = regions.map(({ region }) => region).filter((region) => region !== primaryRegion);
-  const rest = others.length === 0 ? "" : `, then the same for ${others.join(", ")}`;
-  return `kvorum fault restart ${primaryRegion} --cluster ${shellWord(directory)}${rest}`;
-}
-
 export type ProcessState = "running" | "paused" | "gone";
 
 /** A datacenter's process. */
@@ -126,8 +121,8 @@ export interface Site {
   readonly kind: "processes" | "containers" | "hosts";
   /** Whether a node starts with the emulated WAN enabled. */
   readonly startsWithWan: boolean;
-  /** The command that starts the whole cluster, if kvorum's own `up` does not. */
-  readonly startCommand?: string;
+  /** How to start the whole cluster while none of it runs; absent if kvorum cannot. */
+  startCommandOf?(record: ClusterRecord): string;
   /** Every datacenter, in the order of the record. */
   find(record: ClusterRecord): Promise<readonly FoundNode[]>;
   /** An id that a later cluster in the same directory does not have; null if the nodes cannot be restarted from here. */

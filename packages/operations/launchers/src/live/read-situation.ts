@@ -2,7 +2,7 @@
 import type { KvorumError } from "@kvorum/base";
 import { type ClusterStatus, clusterFlagOf, linksFromStatus, needsPrimaryDown, type Situation } from "@kvorum/cluster";
 import { readWanSettings } from "./active-faults.ts";
-import { type ClusterRecord, restartStepsOf } from "./cluster-record.ts";
+import type { ClusterRecord } from "./cluster-record.ts";
 import { readStatusWithSlow } from "./cluster-status.ts";
 
 /** @param named the value of --cluster */
@@ -36,7 +36,7 @@ export function situationOf(record: ClusterRecord, status: ClusterStatus, named:
     // Only a local process reads the saved faults when it starts. A container that Docker starts has none.
     changes: (record.site.kind === "processes" ? readWanSettings(record) : linksFromStatus(status)).active,
     needsPrimaryDown: needsPrimaryDown(nodes, topology.regions.length),
-    startCommand: record.site.kind === "processes" ? restartStepsOf(record) : (record.site.startCommand ?? null),
+    startCommand: record.site.startCommandOf?.(record) ?? null,
     clusterFlag: clusterFlagOf(named),
   };
 }

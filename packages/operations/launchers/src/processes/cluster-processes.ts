@@ -112,7 +112,7 @@ export function isClusterAlive(record: ClusterRecord): boolean {
   return record.datacenters.some(({ datacenter }) => findProcess(record, datacenter).state !== "gone");
 }
 
-/** Tells a supervising launcher that its nodes are being stopped deliberately. */
+/** Tells a supervising launcher that its nodes are being stopped deliberately. The mark stays until the next start. */
 export function markStopping(record: ClusterRecord): Promise<void> {
   return writeFileAtomic(join(record.directory, STOPPING_FILE), "");
 }

@@ -13,11 +13,13 @@ import { pathsOf } from "./datacenter-paths.ts";
 import { writeNodeConfig } from "./node-config.ts";
 import { startProcess } from "./node-process.ts";
 import { isClusterDirectory, readRecordDocument, writeClusterRecord } from "./record-file.ts";
+import { requireStarted, startCommandOf } from "./start-command.ts";
 
 export const PROCESS_SITE: Site = {
   kind: "processes",
   // A cluster elects its first leader without emulated latency, which is enabled afterwards.
   startsWithWan: false,
+  startCommandOf,
   find: async (record) => record.datacenters.map(({ datacenter }) => findProcess(record, datacenter)),
   findInstance: async ({ id, directory }) => (isClusterDirectory(directory) ? id : null),
   whyOutOfReach: async () => null,
@@ -31,12 +33,14 @@ export const PROCESS_SITE: Site = {
     await waitUntil(record, node, { state: "gone", timeoutMs: NODE_KILL_TIMEOUT_MS });
   },
   restart: async (record, node, signal) => {
+    requireStarted(record);
     signalNode(record, node.datacenter, "SIGTERM");
     signalNode(record, node.datacenter, "SIGCONT");
     await waitUntil(record, node, { state: "gone", timeoutMs: NODE_STOP_TIMEOUT_MS });
     await startProcess(record, [node], { signal });
   },
   wipe: async (record, node, signal) => {
+    requireStarted(record);
     const { data } = pathsOf(record, node.datacenter);
     // Without a log the node reads the voters from its settings, and they may differ from the original topology.
     await saveMembership(withConfiguration(record, (await readClusterStatus(record)).configuration));

@@ -27,7 +27,7 @@ export function isProject(directory: string): boolean {
 export class ProjectAddress implements Disposable {
   readonly file: string;
   readonly accessToken: string;
-  /** The user has asked for free ports in place of the saved ones, be they the project's or a data directory's. */
+  /** The user has asked for other ports in place of the saved ones, be they the project's or a data directory's. */
   readonly takesNewPorts: boolean;
   readonly #saved: SavedAddress | null;
   #claims = new AbortController();

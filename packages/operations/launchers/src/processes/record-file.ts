@@ -33,6 +33,7 @@ const recordSchema = z.object({
   ),
   configuration: z.object({ voters: datacenterNames, learners: datacenterNames }).nullable().default(null),
   settings: nodeSettingsSchema.default({}),
+  upOptions: z.array(z.string()).optional(),
   regionPorts: z.record(z.string(), z.number().int()).default({}),
   accessToken: z.string().nullable().default(null),
 });

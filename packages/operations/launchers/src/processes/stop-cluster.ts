@@ -9,7 +9,7 @@ import type { ControlSignal } from "@kvorum/runtime/platform";
 import { CLUSTER_RECORD_FILE } from "@kvorum/storage";
 import { CLUSTER_STOP_GRACE_MS, NODE_KILL_TIMEOUT_MS, NODE_STOP_TIMEOUT_MS, REMOVE_RETRIES_MAX } from "../limits.ts";
 import type { ClusterRecord, DatacenterRecord } from "../live/cluster-record.ts";
-import { findProcess, isClusterAlive, markStopping, signalNode } from "./cluster-processes.ts";
+import { findProcess, isClusterAlive, isStopping, markStopping, signalNode } from "./cluster-processes.ts";
 import { groupByProcess } from "./shared-processes.ts";
 
 export interface StoppedCluster {
@@ -25,7 +25,8 @@ export interface StoppedCluster {
  */
 export async function stopCluster(record: ClusterRecord): Promise<StoppedCluster> {
   const stopped = runningDatacenters(record);
-  if (stopped.length > 0) {
+  // Data that is kept needs the mark also if all its nodes were killed before.
+  if (stopped.length > 0 || (record.keepsData && !isStopping(record))) {
     await markStopping(record);
   }
   return { stopped, killed: await stopProcesses(record, CLUSTER_STOP_GRACE_MS) };

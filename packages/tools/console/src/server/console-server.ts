@@ -1,8 +1,7 @@
 // The console's server. All pages share one controller, which polls the cluster only while a page is connected.
 import { randomBytes } from "node:crypto";
-import { shellWord } from "@kvorum/base";
 import type { Cluster } from "@kvorum/cluster";
-import { LiveCluster } from "@kvorum/launchers";
+import { LiveCluster, upCommandOf } from "@kvorum/launchers";
 import type { ProfileSource } from "@kvorum/profile";
 import { type ExistingClusterRun, runOnExistingCluster, TemporaryDatabases } from "@kvorum/scenario/isolation";
 import type { Hono } from "hono";
@@ -124,11 +123,11 @@ function addCommandRoute(app: Hono, controller: ClusterController): void {
   });
 }
 
-function startCommandOf({ record: { site, keepsData, directory } }: LiveCluster): string {
-  if (site.kind === "containers") {
+function startCommandOf({ record }: LiveCluster): string {
+  if (record.site.kind === "containers") {
     return "npx kvorum compose up";
   }
-  return keepsData ? `npx kvorum up --data ${shellWord(directory)}` : "npx kvorum up";
+  return record.keepsData ? `npx ${upCommandOf(record)}` : "npx kvorum up";
 }
 
 /** A live clock cannot be paused and has no end. */
