@@ -76,7 +76,9 @@ export async function createCluster(
   });
   try {
     // A test may cut a region off at once, which could then never prove an age.
-    await cluster.until(() => cluster.statuses.every(({ freshnessAgeMs }) => freshnessAgeMs !== null));
+    // Each status is costly, and the first datacenters are usually the voters, which are the first to have an age.
+    const lastFirst = cluster.datacenters.toReversed();
+    await cluster.until(() => lastFirst.every(({ replica }) => replica?.status.freshnessAgeMs !== null));
     await cluster.setAdversary(options.adversaryBoundMs ?? null);
     if (startAtMs !== undefined && cluster.time instanceof VirtualTime) {
       await jumpToDate(cluster, cluster.time, startAtMs);
