@@ -4,6 +4,8 @@ import { basename, dirname, join, relative, sep } from "node:path";
 import { defineConfig, Rolldown } from "tsdown";
 import kvorumManifest from "./package.json" with { type: "json" };
 import sdkManifest from "./packages/client/sdk/package.json" with { type: "json" };
+import { SERVICE_NAMES } from "./packages/server/protocol/src/proto-files.ts";
+import { readSchema } from "./packages/server/protocol/src/proto-schemas.ts";
 import { bundledLicenses } from "./tools/bundled-licenses.ts";
 
 const BUILT = join(import.meta.dirname, "packages", "kvorum", "dist");
@@ -13,8 +15,10 @@ const NODE_PROGRAM = join(import.meta.dirname, "packages", "node", "bin", "kvoru
 /** Users' bundlers parse the built files, so syntax that no published standard has, such as `using`, is compiled. */
 const TARGET = "es2025";
 
+const DEFINE = { "globalThis.kvorumIsBuilt": "true" };
+
 const TRANSFORM: Rolldown.InputOptions["transform"] = {
-  define: { "globalThis.kvorumIsBuilt": "true" },
+  define: DEFINE,
   inject: {
     // Jest's jsdom environment hides these globals.
     ReadableStream: ["node:stream/web", "ReadableStream"],
@@ -78,6 +82,18 @@ const libraryProtoFiles: Rolldown.Plugin = {
     }
     const copy = `${LIBRARY_PROTO}/${library}/${dirname(file)}`;
     return code.replaceAll("__dirname", `require("node:path").join(import.meta.dirname, "${copy}")`);
+  },
+};
+
+/** kvorum's own .proto files are parsed here, and not at every start. */
+const parsedProtoFiles: Rolldown.Plugin = {
+  name: "parsed-proto-files",
+  load: {
+    filter: { id: /[\\/]protocol[\\/]src[\\/]proto-schemas\.ts$/ },
+    handler() {
+      const texts = Object.fromEntries(SERVICE_NAMES.map((name) => [name, JSON.stringify(readSchema(name))]));
+      return `const TEXTS = ${JSON.stringify(texts)}; export const readSchema = (service) => JSON.parse(TEXTS[service]);`;
+    },
   },
 };
 
@@ -227,6 +243,7 @@ const published = defineConfig({
   plugins: [
     filesNamedByPlace({ emitsPrograms: true }),
     libraryProtoFiles,
+    parsedProtoFiles,
     helperProgramText,
     tracingEntry,
     bundledGrpcForTracing,
@@ -275,6 +292,9 @@ const asciiOnly: Rolldown.Plugin = {
   },
 };
 
+/** For `compileBundle`, whose scripts cannot call `import()`. */
+const CACHED_SCRIPT: Rolldown.OutputOptions = { ...ONE_FILE, dynamicImportInCjs: false, strict: true };
+
 /** The node requires the module of `tracingEntry`. */
 const separateTracing: Rolldown.Plugin = {
   name: "separate-tracing",
@@ -298,27 +318,56 @@ const nodeProcess = defineConfig({
   inputOptions: { transform: TRANSFORM, checks: { bundlerTimings: false, eval: false } },
   deps: { alwaysBundle: [/^hdr-histogram-js/], onlyBundle: false },
   dts: false,
-  outputOptions: { ...ONE_FILE, dynamicImportInCjs: false, strict: true },
-  plugins: [separateTracing, filesNamedByPlace({ emitsPrograms: true }), libraryProtoFiles, asciiOnly, bundledLicenses],
+  outputOptions: CACHED_SCRIPT,
+  plugins: [
+    separateTracing,
+    filesNamedByPlace({ emitsPrograms: true }),
+    libraryProtoFiles,
+    parsedProtoFiles,
+    asciiOnly,
+    bundledLicenses,
+  ],
 });
 
-/** The same for the most frequent commands. The programs that they start are those of the main build. */
+/** Jest never runs a command, and its replacements would load Node's web streams at every start. */
+const COMMAND_INPUT: Rolldown.InputOptions = {
+  transform: { define: DEFINE },
+  resolve: PREFER_ES_MODULES,
+  checks: { bundlerTimings: false, eval: false },
+};
+
+/** The same for `run` and `demo`. The programs that they start are those of the main build. */
 const bundledCommands = defineConfig({
   ...nodeProcess,
   name: "bundled-commands",
   entry: { "kvorum-commands": "packages/cli/bin/bundle-entry.cjs" },
-  inputOptions: {
-    transform: TRANSFORM,
-    resolve: PREFER_ES_MODULES,
-    checks: { bundlerTimings: false, eval: false },
-  },
+  inputOptions: COMMAND_INPUT,
   plugins: [
     filesNamedByPlace({ emitsPrograms: false }),
     libraryProtoFiles,
+    parsedProtoFiles,
     withoutOptionalPicomatch,
     asciiOnly,
     bundledLicenses,
   ],
+});
+
+/**
+ * The same for `status` and the short data commands, in chunks, so that each loads only what it imports. A chunk's name has no
+ * hash, so that its code cache replaces that of the previous version.
+ */
+const clientCommands = defineConfig({
+  ...bundledCommands,
+  name: "client-commands",
+  entry: { "kvorum-client": "packages/cli/src/bundled-client-commands.ts" },
+  outputOptions: {
+    ...CACHED_SCRIPT,
+    // What a data command loads is one chunk.
+    codeSplitting: {
+      groups: [{ name: "data", test: /[\\/](?:data-commands|run-only|default-cluster|kv-connection)\.ts$/ }],
+    },
+    chunkFileNames: "kvorum-client-[name].cjs",
+  },
 });
 
 /** The hook of `kvorum dev`, as one file without dependencies. */
@@ -358,4 +407,4 @@ const racesProcess = defineConfig({
   plugins: [bundledLicenses],
 });
 
-export default [published, sdk, nodeProcess, bundledCommands, devPreload, replayPreload, racesProcess];
+export default [published, sdk, nodeProcess, bundledCommands, clientCommands, devPreload, replayPreload, racesProcess];

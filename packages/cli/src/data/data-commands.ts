@@ -39,6 +39,12 @@ export function createDataCommands(context: CliContext): readonly Command[] {
   ];
 }
 
+/** Those of the client bundle. */
+export function createShortDataCommands(context: CliContext): readonly Command[] {
+  const creators = [createGetCommand, createSetCommand, createDeleteCommand, createListCommand, createAtomicCommand];
+  return creators.map((create) => create(context));
+}
+
 function createGetCommand(context: CliContext): Command {
   const command = new CliCommand("get")
     .description("read a key; a missing key has value null and versionstamp null")

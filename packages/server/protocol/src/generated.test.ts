@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import protobuf from "protobufjs";
 import { expect, test } from "vitest";
 import { ADMIN_TYPES } from "./admin-types.ts";
-import { PROTO_FILES } from "./services.ts";
+import { PROTO_FILES } from "./proto-files.ts";
 
 test("generated types: a fresh run of npm run generate changes nothing", () => {
   const generator = fileURLToPath(new URL("../../../../tools/generate-proto.ts", import.meta.url));

@@ -1,6 +1,4 @@
 // The gRPC services of proto/, loaded at run time. tools/generate-proto.ts generates their types from the same files.
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import type * as grpc from "@grpc/grpc-js";
 import { type MethodDefinition, makeClientConstructor } from "@grpc/grpc-js";
 import { mustExist } from "@kvorum/base";
@@ -10,6 +8,8 @@ import type { Admin } from "./gen/admin.ts";
 import type { Kv } from "./gen/kv.ts";
 import type { Replication } from "./gen/replication.ts";
 import type { Tokens } from "./gen/tokens.ts";
+import { SERVICE_NAMES } from "./proto-files.ts";
+import { readSchema } from "./proto-schemas.ts";
 
 /** A message as its sender writes it: any field may be omitted. */
 export type MessageInit<Message> = Message extends Uint8Array
@@ -64,12 +64,6 @@ export interface ProtocolServices {
   readonly Tokens: ClientConstructor<Tokens>;
 }
 
-const PROTO_DIRECTORY = fileURLToPath(new URL("../../../../proto/", import.meta.url));
-/** Each file's name within proto/, and its path. */
-export const PROTO_FILES = ["kv", "replication", "admin", "tokens"]
-  .map((stem) => `kvorum/v1/${stem}.proto`)
-  .map((name) => ({ name, path: join(PROTO_DIRECTORY, name) }));
-
 /**
  * The run-time representation of messages; must match tools/generate-proto.ts. uint64 fields are numbers: indexes stay
  * below 2^48 and sequences below 2^53, and external input is validated when converted to domain types.
@@ -81,34 +75,28 @@ const FRAME_CODECS: Readonly<Record<string, FrameCodec<never, unknown>>> = {
   PeerFrame: peerFrameCodec,
 };
 
-let loaded: { readonly root: protobuf.Root; readonly services: ProtocolServices } | undefined;
+const loaded = new Map<keyof ProtocolServices, { readonly service: protobuf.Service; readonly client: unknown }>();
 
-/**
- * Loads the services. The files are parsed at the first call (about 25 ms), so a program that never dials skips that.
- */
+/** Loads a service when its property is first read. That takes milliseconds, and most programs need one service or none. */
 export function loadServices(): ProtocolServices {
-  loaded ??= load();
-  return loaded.services;
+  const properties = SERVICE_NAMES.map((name) => [name, { enumerable: true, get: () => load(name).client }]);
+  return Object.defineProperties({}, Object.fromEntries(properties)) as ProtocolServices;
 }
 
 export function findMethod(service: keyof ProtocolServices, name: string): protobuf.Method | undefined {
-  loaded ??= load();
-  return loaded.root.lookupService(`kvorum.v1.${service}`).methods[name];
+  return load(service).service.methods[name];
 }
 
-function load(): NonNullable<typeof loaded> {
-  const root = new protobuf.Root();
-  root.loadSync(PROTO_FILES.map(({ path }) => path)).resolveAll();
-  const clientOf = (name: keyof ProtocolServices): unknown => {
-    const { methodsArray } = root.lookupService(`kvorum.v1.${name}`);
-    return makeClientConstructor(
-      Object.fromEntries(methodsArray.map((method) => [method.name, definitionOf(name, method)])),
-      name,
-    );
-  };
-  const names = ["Kv", "Replication", "Admin", "Tokens"] as const;
-  const services = Object.fromEntries(names.map((name) => [name, clientOf(name)]));
-  return { root, services: services as unknown as ProtocolServices };
+function load(name: keyof ProtocolServices) {
+  const found = loaded.get(name);
+  if (found !== undefined) {
+    return found;
+  }
+  const service = protobuf.Root.fromJSON(readSchema(name)).lookupService(`kvorum.v1.${name}`);
+  const methods = service.methodsArray.map((method) => [method.name, definitionOf(name, method)]);
+  const result = { service, client: makeClientConstructor(Object.fromEntries(methods), name) };
+  loaded.set(name, result);
+  return result;
 }
 
 function definitionOf(service: string, method: protobuf.Method): MethodDefinition<unknown, unknown> {

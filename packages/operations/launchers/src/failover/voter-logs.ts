@@ -1,11 +1,8 @@
 // Reads the voters' logs after an epoch's fork: from a local data directory that is not in use, else from the node.
-import { existsSync } from "node:fs";
-import { join } from "node:path";
-import { createLogIndex, type DatacenterId, KvorumError } from "@kvorum/base";
+import { createLogIndex, type DatacenterId } from "@kvorum/base";
 import { type VoterLogs, voterLogFromTail } from "@kvorum/cluster";
-import { isSameHistory } from "@kvorum/kv";
 import type { Fork } from "@kvorum/protocol";
-import { decodeHistory, type VoterLog } from "@kvorum/replica";
+import type { VoterLog } from "@kvorum/replica";
 import type { OfflineLog } from "@kvorum/storage";
 import { ClusterConnections } from "../live/cluster-connections.ts";
 import type { ClusterRecord } from "../live/cluster-record.ts";
@@ -59,30 +56,8 @@ async function findOfflineLog(
     return null;
   }
   // Loaded on demand: other commands do not need the storage engine.
-  const { HistoryFile, openLogOffline } = await import("@kvorum/storage");
-  try {
-    const { saved } = await HistoryFile.open(directory);
-    if (history !== undefined && saved !== null && !isSameHistory(history, decodeHistory(saved).id)) {
-      return null;
-    }
-    const log = await openLogOffline(directory);
-    // A voter that has promised the next epoch moves its last entries to a branch, which only the running node can read.
-    if (log.lineage.promised !== null && existsSync(join(directory, "branches"))) {
-      await log.close();
-      return null;
-    }
-    return log;
-  } catch (error) {
-    // Its certificate is less exact then, and says so; the failover itself is done.
-    return ignoreUnreadable(KvorumError.from(error));
-  }
-}
-
-function ignoreUnreadable(error: KvorumError): null {
-  if (["data_locked", "invalid_argument", "data_corrupt", "disk_failed"].includes(error.code)) {
-    return null;
-  }
-  throw error;
+  const { tryOpenLog } = await import("./try-open-log.ts");
+  return await tryOpenLog(directory, history);
 }
 
 function voterLogOf(datacenter: DatacenterId, offline: OfflineLog): VoterLog {

@@ -1,6 +1,6 @@
 // Admin calls to individual nodes, each over its own connection.
 import { KvorumError, mustExist } from "@kvorum/base";
-import { type AdminConnection, connectAdmin } from "@kvorum/protocol";
+import type { AdminConnection } from "@kvorum/protocol";
 import { type ClusterRecord, type DatacenterRecord, type FoundNode, grpcAddressOf } from "./cluster-record.ts";
 import { findRefusal, isGone } from "./refusal.ts";
 import { isServing } from "./serving.ts";
@@ -10,6 +10,8 @@ export async function withAdmin<T>(
   node: DatacenterRecord,
   exchange: (admin: AdminConnection) => Promise<T>,
 ): Promise<T> {
+  // Loads gRPC on demand: finding a cluster and reading its data do not need it.
+  const { connectAdmin } = await import("@kvorum/protocol/admin");
   const admin = connectAdmin(grpcAddressOf(node), node.access?.());
   try {
     return await exchange(admin);

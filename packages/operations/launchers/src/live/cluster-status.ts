@@ -4,7 +4,7 @@ import { type ClusterStatus, type DatacenterAnswer, describeCluster } from "@kvo
 import { learnersOf, votersOf } from "@kvorum/wan";
 import { SLOW_STATUS_TIMEOUT_MS } from "../limits.ts";
 import { type LocatedNode, locateNodes } from "./call-nodes.ts";
-import { type Answered, ClusterConnections } from "./cluster-connections.ts";
+import type { Answered, ClusterConnections } from "./cluster-connections.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
 
 /**
@@ -13,7 +13,7 @@ import type { ClusterRecord } from "./cluster-record.ts";
  * certificate
  */
 export async function readClusterStatus(record: ClusterRecord): Promise<ClusterStatus> {
-  using connections = new ClusterConnections(record);
+  using connections = await connect(record);
   return await readStatusOver(connections, record);
 }
 
@@ -28,7 +28,7 @@ export async function readStatusWithSlow(
     waitsForSlow,
   }: { readonly disconnected?: readonly DatacenterId[] | undefined; readonly waitsForSlow: boolean },
 ): Promise<ClusterStatus> {
-  using connections = new ClusterConnections(record);
+  using connections = await connect(record);
   const located = await locateNodes(record);
   const slow = new Set<DatacenterId>();
   const answers = await connections.askAll(async (connection, datacenter) => {
@@ -70,4 +70,9 @@ export function describeRecord(
   });
   const recorded = configuration ?? { voters: votersOf(topology), learners: learnersOf(topology) };
   return describeCluster(answered, { topology, configuration: { ...recorded, outgoing: [] } });
+}
+
+/** Loads gRPC on demand: finding a cluster and reading its data do not need it. */
+async function connect(record: ClusterRecord): Promise<ClusterConnections> {
+  return new (await import("./cluster-connections.ts")).ClusterConnections(record);
 }

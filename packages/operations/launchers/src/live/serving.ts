@@ -1,12 +1,8 @@
 // Whether a node serves, as its HTTP listener says.
-import { get as getEncrypted } from "node:https";
 import { setTimeout as delay } from "node:timers/promises";
 import { POLL_INTERVAL_MS } from "@kvorum/cluster";
 import { HEALTH_TIMEOUT_MS, NODE_START_TIMEOUT_MS } from "../limits.ts";
 import { type DatacenterRecord, httpUrlOf } from "./cluster-record.ts";
-
-/** Importing this module would evaluate its WebSocket getters, which load undici. */
-const { get: getPlain } = process.getBuiltinModule("node:http");
 
 /** False on abort or timeout. */
 export async function waitUntilServing(node: DatacenterRecord, signal: AbortSignal): Promise<boolean> {
@@ -24,7 +20,8 @@ export async function waitUntilServing(node: DatacenterRecord, signal: AbortSign
 /** Whether the node answers /healthz with 200. */
 export function isServing(node: DatacenterRecord): Promise<boolean> {
   const tls = node.access?.().tls;
-  const get = tls === undefined ? getPlain : getEncrypted;
+  // Most commands need neither module, and importing node:http would evaluate its WebSocket getters, which load undici.
+  const { get } = tls === undefined ? process.getBuiltinModule("node:http") : process.getBuiltinModule("node:https");
   return new Promise((resolve) => {
     // Without an agent no idle connection is left behind that would keep this process alive.
     const request = get(
