@@ -4,6 +4,7 @@ import type { PreparedCluster, Restored } from "@kvorum/backup/restore";
 import { KvorumError, shellWord } from "@kvorum/base";
 import { loadTopology, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { type ClusterRecord, mustFindCluster } from "@kvorum/launchers";
+import { tuneGarbageCollector } from "@kvorum/runtime";
 import { type Command, Option } from "commander";
 import { resolveStorePath } from "../data/embedded-store.ts";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -89,6 +90,7 @@ async function restoreStore(
   },
 ): Promise<CommandReport> {
   const { prepareRestoredStore, openSource } = await import("@kvorum/backup/restore");
+  tuneGarbageCollector();
   const { directory } = context;
   const store = resolveStorePath(directory, options.dataDirectory);
   const restored = await prepareRestoredStore({
@@ -104,13 +106,14 @@ async function restoreStore(
   };
 }
 
-/** Verifies the backup and prepares the directory, showing progress. @throws as prepareRestoredCluster */
+/** Prepares the directory from the backup, showing progress. @throws as prepareRestoredCluster */
 export async function restoreBackup(
   context: CliContext,
   options: Omit<RestoreOptions, "json"> & { readonly file: string; readonly interruption: Interruption },
 ): Promise<PreparedCluster> {
   // Storage is loaded on demand, so that other commands start faster.
   const { prepareRestoredCluster, openSource } = await import("@kvorum/backup/restore");
+  tuneGarbageCollector();
   const { progress } = context;
   try {
     return await prepareRestoredCluster({

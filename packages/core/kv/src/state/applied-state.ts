@@ -85,12 +85,12 @@ const FIRST_CLUSTER_STATE: ClusterState = {
 };
 
 /** @throws KvorumError data_corrupt — a record that writeAppliedState did not write, or an unknown version */
-export function readAppliedState(reader: StateReader): AppliedState {
+export function readAppliedState(reader: Pick<StateReader, "get">): AppliedState {
   const bytes = reader.get("meta", APPLIED_KEY);
   return bytes === undefined ? NOTHING_APPLIED : decodeAppliedState(bytes);
 }
 
-export function writeAppliedState(writer: StateWriter, state: AppliedState): void {
+export function writeAppliedState(writer: Pick<StateWriter, "put">, state: AppliedState): void {
   const bytes = new ByteWriter();
   bytes.uint8(STATE_VERSION);
   bytes.uint16(state.position.epoch);
@@ -102,7 +102,7 @@ export function writeAppliedState(writer: StateWriter, state: AppliedState): voi
 }
 
 /** @throws KvorumError data_corrupt — a record that writeClusterState did not write, or an unknown version */
-export function readClusterState(reader: StateReader): ClusterState {
+export function readClusterState(reader: Pick<StateReader, "get">): ClusterState {
   const bytes = reader.get("meta", CLUSTER_KEY);
   const history = reader.get("meta", HISTORY_KEY);
   const origin = reader.get("meta", ORIGIN_KEY);
@@ -116,7 +116,7 @@ export function readClusterState(reader: StateReader): ClusterState {
       };
 }
 
-export function writeClusterState(writer: StateWriter, state: ClusterState): void {
+export function writeClusterState(writer: Pick<StateWriter, "put">, state: ClusterState): void {
   const bytes = new ByteWriter();
   bytes.uint8(CLUSTER_VERSION);
   bytes.uint16(state.lineage.length);

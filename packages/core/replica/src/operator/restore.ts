@@ -6,11 +6,13 @@
 // history-gate.ts).
 
 import {
+  compareBytes,
   createEpoch,
   createLogIndex,
   createTerm,
   createWallMs,
   type DatacenterId,
+  joinParts,
   KvorumError,
   type LogIndex,
 } from "@kvorum/base";
@@ -43,11 +45,21 @@ export async function restoreStores(
   { restore, datacenter, chunks }: RestoredNode,
 ): Promise<void> {
   const install = await state.beginInstall();
+  const meta: StateRow[] = [];
   for await (const rows of chunks) {
     install.put(rows);
+    meta.push(...rows.filter(({ table }) => table === "meta"));
   }
+  // The history begins inside the install, whose checkpoint then covers it. A later one would read and copy the whole state again.
+  const base = beginHistory(
+    {
+      get: (table, key) => meta.find((row) => row.table === table && compareBytes(row.key, key) === 0)?.value,
+      put: (table, key, value) => install.put([{ table, key, value: joinParts(value) }]),
+    },
+    restore,
+  );
   await install.finish();
-  await restoreInPlace({ log, state }, { restore, datacenter });
+  await resetLog(log, base, { restore, datacenter });
 }
 
 /**
@@ -60,6 +72,14 @@ export async function restoreInPlace(
 ): Promise<void> {
   const base = state.transact((writer) => beginHistory(writer, restore));
   await state.checkpoint();
+  await resetLog(log, base, { restore, datacenter });
+}
+
+async function resetLog(
+  log: LogStore,
+  base: LogBase,
+  { restore, datacenter }: Omit<RestoredNode, "chunks">,
+): Promise<void> {
   // A voter with a log has a term; a learner has none, and treats its log as committed.
   const term = isVoter(restore.configuration, datacenter) ? base.term : createTerm(0);
   await log.reset(base, {
@@ -68,7 +88,11 @@ export async function restoreInPlace(
   });
 }
 
-function beginHistory(writer: StateWriter, { startIndex, atMs, configuration, afterEpoch = 0 }: Restore): LogBase {
+/** Uses only the table `meta`, and reads before it writes. */
+function beginHistory(
+  writer: Pick<StateWriter, "get" | "put">,
+  { startIndex, atMs, configuration, afterEpoch = 0 }: Restore,
+): LogBase {
   const applied = readAppliedState(writer);
   const cluster = readClusterState(writer);
   const { lineage } = cluster;

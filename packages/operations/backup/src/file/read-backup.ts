@@ -49,13 +49,6 @@ export class Backup implements AsyncDisposable {
     }
   }
 
-  /** Reads the whole file. @throws KvorumError data_corrupt — verification failed */
-  async verify(): Promise<void> {
-    for await (const _chunk of this.chunks()) {
-      // Reading a chunk verifies it.
-    }
-  }
-
   /** In the order in which the rows were read. @throws KvorumError data_corrupt — at the first corrupt chunk */
   async *chunks(): AsyncGenerator<BackupChunk> {
     try {

@@ -37,9 +37,5 @@ export async function openSource(
       `${to === undefined ? "--history" : "--to"} needs an archive, s3://BUCKET/PREFIX or a directory, and ${file} is not one`,
     );
   }
-  await using opened = new AsyncDisposableStack();
-  const backup = opened.use(await Backup.open(file === "-" ? "/dev/stdin" : resolve(startDirectory, file), signal));
-  await backup.verify();
-  opened.move();
-  return backup;
+  return await Backup.open(file === "-" ? "/dev/stdin" : resolve(startDirectory, file), signal);
 }

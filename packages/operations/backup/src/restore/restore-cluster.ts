@@ -7,7 +7,7 @@ import { type LmdbStoresOptions, openLmdbStores, saveArchiveReports } from "@kvo
 import { datacentersOf, learnersOf, regionOf, votersOf } from "@kvorum/wan";
 import { RESTORE_SKIP_SHARE } from "../limits.ts";
 
-/** A verified state: a backup, or a point of an archive. */
+/** A backup, or a point of an archive. */
 export interface RestoreSource extends AsyncDisposable {
   readonly header: {
     readonly cluster: string;
@@ -31,6 +31,7 @@ export interface RestoreSource extends AsyncDisposable {
     /** Set if the cluster did not continue from the archive's end. */
     readonly divergence: string | null;
   };
+  /** Yields only verified rows, and ends only if none is missing. @throws KvorumError data_corrupt */
   chunks(): AsyncIterable<{ readonly rows: readonly StateRow[] }>;
 }
 
