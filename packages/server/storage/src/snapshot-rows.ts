@@ -1,5 +1,5 @@
 // The rows of a state in the order in which snapshots carry them: table by table, by key within a table.
-import { sharedCopy, successorOf } from "@kvorum/base";
+import { successorOf } from "@kvorum/base";
 import type { StateReader, StateTable } from "@kvorum/kv";
 import type { StateRow } from "@kvorum/replica";
 import { KEY_SIZE_BYTES_MAX, SNAPSHOT_FETCH_GROWTH } from "./limits.ts";
@@ -11,7 +11,7 @@ const KEY_END = new Uint8Array(KEY_SIZE_BYTES_MAX + 1).fill(0xff);
 
 export type RowPosition = Pick<StateRow, "table" | "key">;
 
-/** Implements StateSnapshot.rows over any reader. The rows own their bytes. */
+/** Implements StateSnapshot.rows over any reader. The rows have the bytes that it returned. */
 export function snapshotRows(
   reader: Pick<StateReader, "range">,
   after: RowPosition | null,
@@ -28,7 +28,7 @@ export function snapshotRows(
         if (rows.length > 0 && bytes > bytesMax) {
           return rows;
         }
-        rows.push({ table, key: sharedCopy(key), value: sharedCopy(value) });
+        rows.push({ table, key, value });
       }
       const last = pairs[limit - 1];
       if (last === undefined) {

@@ -9,6 +9,8 @@ import { BACKUP_HEADER_BYTES } from "../limits.ts";
 import { type BackupMetadata, describeState, encodeChunk, encodeHeader } from "./backup-format.ts";
 import { openSpool, type Spool } from "./spool.ts";
 
+const writeAsync = promisify(write);
+
 export interface BackupWriting {
   readonly chunks: AsyncIterable<StateChunk>;
   /** Names the file once the state's position is known. */
@@ -117,7 +119,7 @@ class Draft {
     try {
       // A nearly full disk causes short writes without an error.
       for (let done = 0; done < bytes.length;) {
-        done += (await promisify(write)(fd, bytes, done, bytes.length - done, offset + done)).bytesWritten;
+        done += (await writeAsync(fd, bytes, done, bytes.length - done, offset + done)).bytesWritten;
       }
       if (this.#spool === null) {
         await this.#output.wrote(bytes.length);
