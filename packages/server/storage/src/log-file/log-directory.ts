@@ -1,11 +1,13 @@
 // File access for the log store. Unflushed writes are in the page cache: they survive a killed process, but a power
 // failure may lose any part.
+
 import { closeSync, fstatSync, ftruncateSync, mkdirSync, openSync, readdirSync, readSync, writevSync } from "node:fs";
 import { unlink } from "node:fs/promises";
 import { join } from "node:path";
 import { codeOf, KvorumError } from "@kvorum/base";
 import { syncDirectory } from "@kvorum/runtime/platform";
 import type { AssertHeld } from "../disk/synced-file.ts";
+import type { ReusedBuffer } from "../reused-buffer.ts";
 import { type Flush, flushOnThread } from "./flush.ts";
 
 /** Replaces a closed descriptor, so that an abandoned write fails. The number itself may belong to another file by then. */
@@ -13,8 +15,8 @@ const CLOSED = -1;
 
 export interface LogFile {
   readonly sizeBytes: number;
-  /** Returns a copy. @throws KvorumError data_corrupt — the file is too short */
-  read(offset: number, lengthBytes: number): Uint8Array;
+  /** Returns a copy, in `buffer` if there is one. @throws KvorumError data_corrupt — the file is too short */
+  read(offset: number, lengthBytes: number, buffer?: ReusedBuffer): Uint8Array;
   /** Overwrites existing bytes, and extends the file as needed. */
   write(offset: number, parts: readonly Uint8Array[]): void;
   /** Truncates the file to `sizeBytes`. */
@@ -85,8 +87,8 @@ class DiskFile implements LogFile {
     return this.#sizeBytes;
   }
 
-  read(offset: number, lengthBytes: number): Uint8Array {
-    const bytes = new Uint8Array(lengthBytes);
+  read(offset: number, lengthBytes: number, buffer?: ReusedBuffer): Uint8Array {
+    const bytes = buffer?.take(lengthBytes) ?? new Uint8Array(lengthBytes);
     let read = 0;
     while (read < lengthBytes) {
       const more = readSync(this.#descriptor, bytes, read, lengthBytes - read, offset + read);

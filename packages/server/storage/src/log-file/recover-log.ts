@@ -3,6 +3,7 @@
 import { KvorumError } from "@kvorum/base";
 import { ENTRY_HEADER_BYTES, peekEntry } from "@kvorum/raft";
 import { BLOCK_BYTES } from "../limits.ts";
+import { ReusedBuffer } from "../reused-buffer.ts";
 import { findGroups, type Group, type GroupStart } from "./group.ts";
 import { decodeLogChange, type FramePlace } from "./log-change.ts";
 import { LogContents, type PlacedEntry } from "./log-contents.ts";
@@ -25,6 +26,7 @@ export interface RecoveredLog {
 export function recoverLog(directory: LogDirectory): RecoveredLog {
   const names = directory.names().filter((name) => firstGroupOf(name) !== undefined);
   const leftovers: string[] = [];
+  const buffer = new ReusedBuffer();
   let contents = new LogContents();
   let next: GroupStart = { number: 1, offset: 0 };
   try {
@@ -37,7 +39,7 @@ export function recoverLog(directory: LogDirectory): RecoveredLog {
         contents = new LogContents();
         next = { number, offset: 0 };
       }
-      const found = recoverFile(contents, directory, { name, number, isLast: name === names.at(-1) });
+      const found = recoverFile(contents, directory, { name, number, isLast: name === names.at(-1), buffer });
       leftovers.push(...(found === null ? [name] : []));
       next = found ?? next;
     }
@@ -60,16 +62,18 @@ interface NumberedFile {
   /** The number of the file's first group. */
   readonly number: number;
   readonly isLast: boolean;
+  /** Only the repairs of the last file refer to it afterwards. */
+  readonly buffer: ReusedBuffer;
 }
 
 /** @returns the end of the file's groups; null if it has none */
 function recoverFile(
   contents: LogContents,
   directory: LogDirectory,
-  { name, number, isLast }: NumberedFile,
+  { name, number, isLast, buffer }: NumberedFile,
 ): GroupStart | null {
   const file = directory.open(name);
-  const stored = file.read(0, file.sizeBytes);
+  const stored = file.read(0, file.sizeBytes, buffer);
   const header = segmentHeaderOf(stored);
   const { bytes, repairs } = isLast && header?.hasSlots ? applyTailCopies(stored) : { bytes: stored, repairs: [] };
   const found = header === null ? null : findGroups(bytes, header.mark, { number, offset: header.firstGroupOffset });

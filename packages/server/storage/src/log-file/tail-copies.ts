@@ -9,6 +9,7 @@
 //   slot: u32 crc32 of the rest · u32 offset at which the log ends · the bytes of the last block up to there
 import { concatBytes, crc32Of, equalBytes } from "@kvorum/base";
 import { BLOCK_BYTES } from "../limits.ts";
+import type { ReusedBuffer } from "../reused-buffer.ts";
 import type { LogFile } from "./log-directory.ts";
 
 const SLOT_HEADER_BYTES = 8;
@@ -80,8 +81,14 @@ export class TailCopies {
 }
 
 /** Reads a range of a file as it is with the copies applied. */
-export function readWithCopies(file: LogFile, copies: readonly TailCopy[], from: number, to: number): Uint8Array {
-  const stored = file.read(from, Math.max(0, Math.min(to, copies.length === 0 ? to : file.sizeBytes) - from));
+export function readWithCopies(
+  file: LogFile,
+  copies: readonly TailCopy[],
+  from: number,
+  to: number,
+  buffer?: ReusedBuffer,
+): Uint8Array {
+  const stored = file.read(from, Math.max(0, Math.min(to, copies.length === 0 ? to : file.sizeBytes) - from), buffer);
   const bytes = stored.length === to - from ? stored : concatBytes([stored, new Uint8Array(to - from - stored.length)]);
   for (const copy of copies.filter(({ offset }) => offset < to)) {
     const part = copy.bytes.subarray(Math.max(0, from - copy.offset), to - copy.offset);

@@ -1,9 +1,11 @@
 // A log directory in memory, on which the production log runs in the simulator and in tests. Writes stay in a page cache
 // until they are flushed. A power failure keeps an arbitrary subset of the unflushed sectors and file names, and may
 // destroy any block that was being written, including its flushed bytes.
+
 import { assert, KvorumError, mustExist, type Prng } from "@kvorum/base";
 import { BLOCK_BYTES } from "../limits.ts";
 import type { LogDirectory, LogFile } from "../log-file/log-directory.ts";
+import type { ReusedBuffer } from "../reused-buffer.ts";
 
 const SECTOR_BYTES = 512;
 /** The share of the blocks with unflushed writes that a power failure fills with garbage. */
@@ -100,7 +102,7 @@ export class MemoryLogDirectory {
       get sizeBytes() {
         return file.sizeBytes;
       },
-      read: (offset, lengthBytes) => file.read(offset, lengthBytes),
+      read: (offset, lengthBytes, buffer) => file.read(offset, lengthBytes, buffer),
       write: (offset, parts) => {
         device.assertAlive();
         const wantedBytes = parts.reduce((sum, { length }) => sum + length, 0);
@@ -141,11 +143,13 @@ class MemoryFile {
   #bytes = new Uint8Array(0);
   #unflushed: Unflushed[] = [];
 
-  read(offset: number, lengthBytes: number): Uint8Array {
+  read(offset: number, lengthBytes: number, buffer?: ReusedBuffer): Uint8Array {
     if (lengthBytes > 0 && offset + lengthBytes > this.sizeBytes) {
       throw new KvorumError("data_corrupt", `a log file ends at ${this.sizeBytes}, before ${offset + lengthBytes}`);
     }
-    return this.#bytes.slice(offset, offset + lengthBytes);
+    const bytes = buffer?.take(lengthBytes) ?? new Uint8Array(lengthBytes);
+    bytes.set(this.#bytes.subarray(offset, offset + lengthBytes));
+    return bytes;
   }
 
   /** Writes the first `lengthBytes` of the parts. */
