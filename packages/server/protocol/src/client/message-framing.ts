@@ -1,5 +1,5 @@
 // gRPC's length-prefixed messages: a compression flag, a 32-bit big-endian length, the message.
-import { type ByteSource, ByteWriter, KvorumError } from "@kvorum/base";
+import { type ByteSource, ByteWriter, KvorumError, PartsWriter } from "@kvorum/base";
 import { MESSAGE_BYTES_MAX } from "../limits.ts";
 
 export const PREFIX_BYTES = 5;
@@ -10,6 +10,15 @@ export function frameMessage(message: ByteSource): Buffer {
   framed.writeUInt32BE(message.length, 1);
   ByteWriter.fill(new Uint8Array(framed.buffer, framed.byteOffset + PREFIX_BYTES, message.length), message);
   return framed;
+}
+
+/** As `frameMessage`, for a stream that can write several parts at once. Large fields are not copied. */
+export function frameMessageInParts(message: ByteSource): readonly Uint8Array[] {
+  const writer = new PartsWriter();
+  writer.uint8(0);
+  writer.uint32(message.length);
+  writer.source(message);
+  return writer.takeParts();
 }
 
 /** Reassembles the messages of one stream. */
