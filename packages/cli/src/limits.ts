@@ -131,3 +131,5 @@ export const COMPOSE_START = {
 } as const;
 /** An import counts the target's other records for this long, or as long as it took itself. From a distant region each batch is a round trip. */
 export const IMPORT_COUNT_MS = 2_000;
+/** An import reads a file in chunks of about one batch, in bytes: each read wakes another thread. */
+export const IMPORT_CHUNK_BYTES: number = 512 * 1024;

@@ -12,6 +12,7 @@ import {
 } from "@kvorum/backup";
 import { KvorumError } from "@kvorum/base";
 import { readUtf8 } from "../../input/read-utf8.ts";
+import { IMPORT_CHUNK_BYTES } from "../../limits.ts";
 import { afterPosition, createPosition, type ImportPosition, PositionWriter } from "./import-position.ts";
 
 export interface ImportInput<Position extends { readonly records: number }> {
@@ -47,7 +48,7 @@ export function fileInput(options: FileImport, signal: AbortSignal): ImportInput
   const { file, target, saved } = options;
   const from = saved === null ? TEXT_BEGINNING : mustBeginAt(file, saved);
   const { size } = statSync(file);
-  const stream = createReadStream(file, { signal });
+  const stream = createReadStream(file, { signal, highWaterMark: IMPORT_CHUNK_BYTES });
   return {
     ...textInput(file, stream, from),
     memory: {

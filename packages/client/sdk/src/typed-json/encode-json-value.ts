@@ -6,6 +6,9 @@ import { findForm, type Json, type JsonObject } from "./json-form.ts";
 
 /** `value` as a document that JSON.stringify writes without loss; decodeJsonValue gives an equal value back. */
 export function encodeJsonValue(value: unknown): Json {
+  if (typeof value !== "object") {
+    return encodePrimitive(value);
+  }
   try {
     return encode(value, { ancestors: [], membersLeft: MEMBERS_MAX });
   } catch (error) {
@@ -31,6 +34,13 @@ function encode(value: unknown, traversal: Traversal): Json {
   if (--traversal.membersLeft < 0) {
     throw new NotRepresentableError();
   }
+  if (typeof value !== "object") {
+    return encodePrimitive(value);
+  }
+  return value === null ? null : encodeObject(value, traversal);
+}
+
+function encodePrimitive(value: unknown): Json {
   switch (typeof value) {
     case "string":
     case "boolean":
@@ -43,8 +53,6 @@ function encode(value: unknown, traversal: Traversal): Json {
       return { $bigint: `${value}` };
     case "undefined":
       return { $undefined: true };
-    case "object":
-      return value === null ? null : encodeObject(value, traversal);
     default:
       throw new KvorumError("invalid_argument", `a ${typeof value} is not a value that can be stored`);
   }

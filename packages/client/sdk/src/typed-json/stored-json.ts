@@ -1,10 +1,12 @@
 // Typed JSON for keys and values in their stored encoding, including those that this runtime cannot decode.
 import { equalBytes, KvorumError } from "@kvorum/base";
 import { decodeKey, decodeValue, type EncodedValue, encodeKey, encodeValue } from "@kvorum/keyspace";
+import { V8_HEADER_BYTES } from "../values/v8-format.ts";
 import { v8Serializer } from "../values/v8-serializer.ts";
 import { bytesFrom, decodeJsonValue } from "./decode-json-value.ts";
 import { encodeJsonValue } from "./encode-json-value.ts";
 import { findForm, isJsonObject, type Json, type JsonObject } from "./json-form.ts";
+import { translateToJson } from "./translate-to-json.ts";
 
 /** `{key}`, or `{keyBytes}` in base64 if the bytes are not an encoded tuple. */
 export function storedKeyToJson(key: Uint8Array): JsonObject {
@@ -21,10 +23,12 @@ export function storedKeyToJson(key: Uint8Array): JsonObject {
   return { keyBytes: Buffer.from(key).toString("base64") };
 }
 
-/** Typed JSON if that encodes to the same bytes again, otherwise the stored bytes as `$v8`. */
-export function storedValueToJson(value: EncodedValue): Json {
-  const document = value.encoding === "v8" ? typedDocument(value) : encodeJsonValue(decodeValue(value, v8Serializer));
-  return document === undefined ? { $v8: Buffer.from(value.data).toString("base64") } : document;
+/** The text of typed JSON if that encodes to the same bytes again, otherwise of the stored bytes as `$v8`. */
+export function storedValueToJsonText(value: EncodedValue): string {
+  if (value.encoding !== "v8") {
+    return JSON.stringify(encodeJsonValue(decodeValue(value, v8Serializer)));
+  }
+  return translateToJson(value.data) ?? findTypedText(value) ?? JSON.stringify(exactFormOf(value));
 }
 
 /** Typed JSON for display: the stored bytes, as `$v8`, only if they cannot be decoded. */
@@ -32,7 +36,7 @@ export function readableValueToJson(value: EncodedValue): Json {
   try {
     return encodeJsonValue(decodeValue(value, v8Serializer));
   } catch {
-    return { $v8: Buffer.from(value.data).toString("base64") };
+    return exactFormOf(value);
   }
 }
 
@@ -44,19 +48,21 @@ export function storedValueFromJson(document: Json): EncodedValue {
     : encodeValue(decodeJsonValue(document), v8Serializer);
 }
 
+function exactFormOf({ data }: EncodedValue): Json {
+  return { $v8: Buffer.from(data).toString("base64") };
+}
+
 /** Undefined where JSON and its typed forms do not give the same bytes again. */
-function typedDocument(value: EncodedValue): Json | undefined {
+function findTypedText(value: EncodedValue): string | undefined {
   try {
     const document = encodeJsonValue(decodeValue(value, v8Serializer));
     const again = encodeValue(decodeJsonValue(document), v8Serializer);
-    return again.encoding === "v8" && isSameV8(again.data, value.data) ? document : undefined;
+    return again.encoding === "v8" && isSameV8(again.data, value.data) ? JSON.stringify(document) : undefined;
   } catch {
     // Bytes that this V8 cannot decode, or a value too deep for JSON, are kept as bytes.
     return undefined;
   }
 }
-
-const V8_HEADER_BYTES = 2;
 
 /** The second byte is the version of the format, which differs between the V8 of Deno and that of Node. */
 function isSameV8(one: Uint8Array, other: Uint8Array): boolean {

@@ -24,7 +24,8 @@ import {
   type JsonObject,
   storedKeyToJson,
   storedValueFromJson,
-  storedValueToJson,
+  storedValueToJsonText,
+  translateFromJson,
 } from "@kvorum/sdk/typed-json";
 import { EXPIRE_AT_MS_MIN } from "../limits.ts";
 import { formFromKvUtils, isKvUtilsKey } from "./kv-utils-json.ts";
@@ -62,13 +63,10 @@ export function formatEnd(records: number): string {
 
 export function formatRecord(record: ImportedRecord & { readonly versionstamp?: Versionstamp }): string {
   const { key, value, versionstamp, expireAtMs } = record;
-  const document = {
-    ...storedKeyToJson(key),
-    value: storedValueToJson(value),
-    ...(versionstamp === undefined ? {} : { versionstamp: versionstampToHex(versionstamp) }),
-    ...(expireAtMs === undefined ? {} : { expireAtMs }),
-  };
-  return `${JSON.stringify(document)}\n`;
+  const keyMember = JSON.stringify(storedKeyToJson(key)).slice(1, -1);
+  const stamp = versionstamp === undefined ? "" : `,"versionstamp":"${versionstampToHex(versionstamp)}"`;
+  const expiry = expireAtMs === undefined ? "" : `,"expireAtMs":${expireAtMs}`;
+  return `{${keyMember},"value":${storedValueToJsonText(value)}${stamp}${expiry}}\n`;
 }
 
 /**
@@ -76,14 +74,32 @@ export function formatRecord(record: ImportedRecord & { readonly versionstamp?: 
  * @throws KvorumError invalid_argument — not one of the three kinds, or a record that the store would reject
  */
 export function parseRecordsLine(text: string): RecordsLine {
-  const document = parseObject(text);
+  return findTranslatedLine(text) ?? lineFrom(parseObject(text));
+}
+
+/** With no other brace before it, this can only be the record's own member. */
+const BEFORE_VALUE = /^\{"key":[^{]*?, ?"value": ?/;
+
+/** Parses the line with a placeholder for its value, which is translated instead. Errors are left to a parse of the real text. */
+function findTranslatedLine(text: string): RecordsLine | undefined {
+  const [beginning] = BEFORE_VALUE.exec(text) ?? [];
+  const translated = beginning === undefined ? undefined : translateFromJson(text, beginning.length);
+  try {
+    return translated && lineFrom(parseObject(`${beginning}null${text.slice(translated.end)}`), translated.value);
+  } catch {
+    return undefined;
+  }
+}
+
+/** @param value replaces that of the document */
+function lineFrom(document: JsonObject, value?: EncodedValue): RecordsLine {
   if (document.kvorum !== undefined) {
     return { kind: "header", header: headerFrom(document) };
   }
   if (document.end !== undefined) {
     return { kind: "end", records: endFrom(document.end) };
   }
-  const record = recordFrom(document);
+  const record = recordFrom(document, value);
   validateAtomicWrite({ commitId: null, checks: [], mutations: [{ kind: "set", ...record }] });
   const { versionstamp } = document;
   // A user's own records may have anything in this field.
@@ -124,7 +140,7 @@ function assertFields(document: JsonObject): void {
   }
 }
 
-function recordFrom(document: JsonObject): ImportedRecord {
+function recordFrom(document: JsonObject, translated?: EncodedValue): ImportedRecord {
   assertFields(document);
   const { key, value, expireAtMs } = document;
   if (value === undefined) {
@@ -134,7 +150,7 @@ function recordFrom(document: JsonObject): ImportedRecord {
     return recordFrom({ key: key.map(formFromKvUtils), value: formFromKvUtils(value) });
   }
   const expiry = expireAtMs === undefined ? {} : { expireAtMs: expiryFrom(expireAtMs) };
-  return { key: keyFrom(document), value: storedValueFromJson(value), ...expiry };
+  return { key: keyFrom(document), value: translated ?? storedValueFromJson(value), ...expiry };
 }
 
 function keyFrom({ key, keyBytes }: JsonObject): Uint8Array {

@@ -38,6 +38,19 @@ test.for(Object.entries(LAYOUTS))(
     ),
 );
 
+test.for([
+  '{"a":1}\r\n{"b":"}"}\n\n{"c":[{}]}\n',
+  '[{"a":1},\n{"b":2}]\n',
+  '{"a":1}\n{"b":2}{"c":3}\n{"d":4}\n',
+  '{"a":1}\n{"b":{}\n}\n{\n"c":3}\n',
+  '{"a":1} rest\n{"b":"}\n{"c":3}\n',
+])("readRecords: a parser of lines changes neither the records nor their positions in %j", async (text) => {
+  const scanned = await Array.fromAsync(readRecords(textInPieces(text)));
+  const parsed = await Array.fromAsync(readRecords(textInPieces(text), STREAM_BEGINNING, JSON.parse));
+  expect(parsed.map((record) => ({ ...record, parsed: undefined }))).toEqual(scanned);
+  expect(parsed[0]?.parsed).toEqual({ a: 1 });
+});
+
 test("readRecords: resuming after any record yields the same remaining records", async () => {
   const text = JSON.stringify([{ a: 1 }, { b: 2 }, { c: 3 }], null, 1);
   const all = await Array.fromAsync(readRecords(textInPieces(text)));

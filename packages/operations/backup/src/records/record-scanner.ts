@@ -1,14 +1,14 @@
 // Finds record boundaries in a byte stream. A record is a JSON object; records are separated by whitespace and commas, and
 // may be enclosed in one array.
 
-const NEWLINE = 0x0a;
+export const NEWLINE = 0x0a;
 const QUOTE = 0x22;
 const COMMA = 0x2c;
 const BACKSLASH = 0x5c;
 const BRACKET_OPEN = 0x5b;
 const BRACKET_CLOSE = 0x5d;
 const BRACE_OPEN = 0x7b;
-const BRACE_CLOSE = 0x7d;
+export const BRACE_CLOSE = 0x7d;
 
 type Place = "between" | "in-object" | "in-text" | "after-backslash" | "in-something-else";
 
@@ -51,6 +51,11 @@ export class RecordScanner {
         return at;
       }
     }
+  }
+
+  /** Continues after the record that has just begun, whose end the caller has found. It has no newline. */
+  skipRecord(): void {
+    this.#end();
   }
 
   /**

@@ -34,12 +34,12 @@ export async function* textSource(
   let { hasHeader } = from;
   summary.records = from.records;
   summary.form = hasHeader ? "cut" : "plain";
-  for await (const { text, line, position } of readRecords(chunks, from)) {
+  for await (const { text, parsed, line, position } of readRecords(chunks, from, parseRecordsLine)) {
     // Whitespace that JSON does not recognize, such as a no-break space.
     if (text.trim() === "") {
       continue;
     }
-    const found = parseAt(text, line);
+    const found = parsed ?? parseAt(text, line);
     if (summary.form === "whole" || (found.kind === "header" && (hasHeader || summary.records > 0))) {
       throw refusal(line, summary.form === "whole" ? "comes after the end" : "is a second header");
     }
