@@ -1,7 +1,7 @@
 // Typed JSON for keys and values in their stored encoding, including those that this runtime cannot decode.
 import { equalBytes, KvorumError } from "@kvorum/base";
 import { decodeKey, decodeValue, type EncodedValue, encodeKey, encodeValue } from "@kvorum/keyspace";
-import { V8_HEADER_BYTES } from "../values/v8-format.ts";
+import { readValue } from "../values/read-value.ts";
 import { v8Serializer } from "../values/v8-serializer.ts";
 import { bytesFrom, decodeJsonValue } from "./decode-json-value.ts";
 import { encodeJsonValue } from "./encode-json-value.ts";
@@ -23,7 +23,7 @@ export function storedKeyToJson(key: Uint8Array): JsonObject {
   return { keyBytes: Buffer.from(key).toString("base64") };
 }
 
-/** The text of typed JSON if that encodes to the same bytes again, otherwise of the stored bytes as `$v8`. */
+/** The text of typed JSON if an import of it gives an equal value, otherwise of the stored bytes as `$v8`. */
 export function storedValueToJsonText(value: EncodedValue): string {
   if (value.encoding !== "v8") {
     return JSON.stringify(encodeJsonValue(decodeValue(value, v8Serializer)));
@@ -52,19 +52,25 @@ function exactFormOf({ data }: EncodedValue): Json {
   return { $v8: Buffer.from(data).toString("base64") };
 }
 
-/** Undefined where JSON and its typed forms do not give the same bytes again. */
-function findTypedText(value: EncodedValue): string | undefined {
+/**
+ * Undefined unless an import gives an equal value. V8 has several encodings of one value, but our serializer has only one, and
+ * it keeps every difference that a program can see. So two values are equal if it gives them the same bytes.
+ */
+function findTypedText({ data }: EncodedValue): string | undefined {
   try {
-    const document = encodeJsonValue(decodeValue(value, v8Serializer));
-    const again = encodeValue(decodeJsonValue(document), v8Serializer);
-    return again.encoding === "v8" && isSameV8(again.data, value.data) ? JSON.stringify(document) : undefined;
+    const { value, hasNodeBuffer } = readValue(data);
+    const document = encodeJsonValue(value);
+    const imported = encodeValue(decodeJsonValue(document), v8Serializer);
+    const isEqual =
+      imported.encoding === "v8" &&
+      (equalBytes(imported.data, data) || equalBytes(imported.data, v8Serializer.serialize(value)));
+    return isEqual && !hasNodeBuffer && !isExactForm(document) ? JSON.stringify(document) : undefined;
   } catch {
-    // Bytes that this V8 cannot decode, or a value too deep for JSON, are kept as bytes.
+    // Bytes that this runtime cannot decode, or a value too deep or too large for an import, are kept as bytes.
     return undefined;
   }
 }
 
-/** The second byte is the version of the format, which differs between the V8 of Deno and that of Node. */
-function isSameV8(one: Uint8Array, other: Uint8Array): boolean {
-  return one[0] === other[0] && Buffer.compare(one.subarray(V8_HEADER_BYTES), other.subarray(V8_HEADER_BYTES)) === 0;
+function isExactForm(document: Json): boolean {
+  return isJsonObject(document) && findForm(document)?.name === "$v8";
 }

@@ -2,7 +2,7 @@
 import type { ByteReader } from "@kvorum/base";
 import { findV8View, openV8, type V8Container, type V8ErrorPart, type V8Visitor, walkV8 } from "@kvorum/keyspace";
 import { type HostObject, restoreHostObject } from "./host-objects.ts";
-import { createView, readLeaf, readNodeView } from "./read-leaf.ts";
+import { createView, NODE_BUFFER_CLASS, readLeaf, readNodeView } from "./read-leaf.ts";
 import { readOneByteName } from "./read-string.ts";
 import { DENO_HOST_OBJECT, ERROR_CLASSES } from "./v8-format.ts";
 
@@ -19,16 +19,24 @@ interface Frame {
   key: unknown;
 }
 
+interface ReadValue {
+  readonly value: unknown;
+  readonly depth: number;
+  /** It has a Uint8Array that `deserialize` of node:v8 would read as a Buffer. */
+  readonly hasNodeBuffer: boolean;
+}
+
 /** @throws Error — malformed, or it contains something that this runtime cannot create */
-export function readValue(data: Uint8Array): { readonly value: unknown; readonly depth: number } {
+export function readValue(data: Uint8Array): ReadValue {
   const reader = openV8(data);
   const builder = new ValueBuilder(reader, []);
   const depth = walkV8(reader, builder);
-  return { value: builder.value, depth };
+  return { value: builder.value, depth, hasNodeBuffer: builder.hasNodeBuffer };
 }
 
 class ValueBuilder implements V8Visitor {
   value: unknown;
+  hasNodeBuffer = false;
   readonly #reader: ByteReader;
   /** The objects read so far, by id, which is the order in which they begin. */
   readonly #objects: unknown[];
@@ -87,6 +95,7 @@ class ValueBuilder implements V8Visitor {
   #readHostObject(): object {
     const kind = this.#reader.varint();
     if (kind !== DENO_HOST_OBJECT) {
+      this.hasNodeBuffer ||= kind === NODE_BUFFER_CLASS;
       return readNodeView(kind, this.#reader);
     }
     const builder = new ValueBuilder(this.#reader, this.#objects);

@@ -6,10 +6,9 @@
 //   {"key":["visits"],"value":{"$u64":"7"},"expireAtMs":1798761600000}
 //   {"end":{"records":2}}
 //
-// The format is lossless: a value is written as typed JSON (@kvorum/sdk/typed-json) only if that round-trips to the same
-// bytes, and otherwise as its stored bytes, {"$v8":"base64"}. Likewise a non-tuple key is `keyBytes`. Typed JSON
-// decodes to the same value, but not always to the same bytes: V8 writes a small integer as an integer or a double,
-// depending on its internal representation.
+// The format is lossless: a value is written as typed JSON (@kvorum/sdk/typed-json) if an import of that gives an equal
+// value, and otherwise as its stored bytes, {"$v8":"base64"}. Likewise a non-tuple key is `keyBytes`. An equal value may
+// have other bytes: V8 writes a small integer as an integer or a double, depending on its internal representation.
 import { createWallMs, KvorumError, nearestName, type WallMs } from "@kvorum/base";
 import { type EncodedValue, encodeKey, type Key, type Versionstamp, versionstampToHex } from "@kvorum/keyspace";
 import { validateAtomicWrite } from "@kvorum/kv";
