@@ -148,6 +148,14 @@ test("it renews a data token at its expiry, and gives up if no new one is accept
   await expect(countRecords()).rejects.toMatchObject({ code: "permission_denied" });
 });
 
+test.for([400, 401, 404])("it renews its data token after a %i, and stops at a second one", async (status) => {
+  const countExchanges = (): number => hosted.requests.filter(({ path }) => path.endsWith("/connect")).length;
+  answerFirst(1, "/snapshot_read", (_, response) => send(response, status, "stale"));
+  expect([await countRecords(), countExchanges(), pausesMs]).toEqual([3, 2, []]);
+  answerFirst(2, "/snapshot_read", (_, response) => send(response, status, "over quota"));
+  await expect(countRecords()).rejects.toThrow(`refuses a read: HTTP ${status}, over quota`);
+});
+
 test("it stops if the URL begins to lead to another database", async () => {
   hosted.onRead = () => {
     hosted.metadata = { databaseId: "another" };
@@ -170,6 +178,6 @@ test("another server gets a data token, but neither a redirect nor an endpoint b
 });
 
 test.for(["/connect", "/snapshot_read"])("an error of %s that repeats its token is quoted without it", async (path) => {
-  answerFirst(1, path, ({ headers }, response) => send(response, 400, `bad header ${headers.authorization}`));
+  answerFirst(2, path, ({ headers }, response) => send(response, 400, `bad header ${headers.authorization}`));
   await expect(countRecords()).rejects.toThrow("HTTP 400, bad header Bearer ***");
 });

@@ -33,8 +33,6 @@ export const REMOTE_RETRY_MS = 250;
 export const REMOTE_RETRY_MS_MAX = 10_000;
 /** The longest Retry-After that is awaited, in ms. A longer one means a quota, and the import is better resumed later. */
 export const REMOTE_RETRY_AFTER_MS_MAX = 300_000;
-/** A server that rejects this many new data tokens in a row will not accept the next. */
-export const REMOTE_REJECTIONS_MAX = 3;
 /** Size of a backup's header: a few hundred bytes of JSON, plus space for long names. */
 export const BACKUP_HEADER_BYTES = 4_096;
 /**

@@ -12,7 +12,6 @@ import {
   REMOTE_PAGE_GROWTH,
   REMOTE_PAGE_RECORDS,
   REMOTE_REDIRECTS_MAX,
-  REMOTE_REJECTIONS_MAX,
   REMOTE_RETRY_AFTER_MS_MAX,
   REMOTE_RETRY_MS,
   REMOTE_RETRY_MS_MAX,
@@ -50,7 +49,8 @@ interface Transient {
   readonly ok: false;
   readonly problem: string;
   readonly retryAfterMs?: number;
-  readonly isTokenRejected?: true;
+  /** A 4xx of a read. Servers differ in the status for a stale data token, so a new one is tried once. */
+  readonly isRefused?: true;
 }
 
 type Attempt<T> = { readonly ok: true; readonly value: T } | Transient;
@@ -119,16 +119,16 @@ export class RemoteDatabase {
 
   async #retry<T>(attempt: () => Promise<Attempt<T>>): Promise<T> {
     const { signal, onRetry, pause = (ms) => delay(ms, undefined, { signal }) } = this.#options;
-    for (let attempts = 1, rejections = 0; ; attempts++) {
+    for (let attempts = 1, wasRefused = false; ; attempts++) {
       const result = await attempt();
       if (result.ok) {
         return result.value;
       }
-      const { problem, retryAfterMs = 0, isTokenRejected = false } = result;
-      rejections = isTokenRejected ? rejections + 1 : 0;
-      if (rejections === REMOTE_REJECTIONS_MAX) {
+      const { problem, retryAfterMs = 0, isRefused = false } = result;
+      if (isRefused && wasRefused) {
         throw this.#readRefusalOf(problem);
       }
+      wasRefused = isRefused;
       if (retryAfterMs > REMOTE_RETRY_AFTER_MS_MAX) {
         const text = `asks to wait for ${Math.ceil(retryAfterMs / 1_000)} s: ${problem}`;
         throw this.#error("resource_exhausted", text, "check the source's quota, and try again later");
@@ -137,7 +137,7 @@ export class RemoteDatabase {
         const text = `failed ${attempts} times in a row, the last time with: ${problem}`;
         throw this.#error("unreachable", text, "check the source and the network, and try again");
       }
-      if (rejections !== 1) {
+      if (!isRefused) {
         const pauseMs = Math.max(retryAfterMs, Math.min(REMOTE_RETRY_MS * 2 ** (attempts - 1), REMOTE_RETRY_MS_MAX));
         onRetry(problem, pauseMs);
         await pause(pauseMs);
@@ -249,8 +249,8 @@ export class RemoteDatabase {
   }
 
   #pageFrom(answer: Answer, range: KeyRange, version: number): Attempt<readonly RemoteEntry[]> {
-    if (answer.status === 401 || answer.status === 403) {
-      return { ok: false, problem: this.#describe(answer), isTokenRejected: true };
+    if (answer.status >= 400 && answer.status < 500) {
+      return { ok: false, problem: this.#describe(answer), isRefused: true };
     }
     if (answer.status !== 200) {
       throw this.#readRefusalOf(this.#describe(answer));
