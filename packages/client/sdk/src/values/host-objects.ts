@@ -40,9 +40,10 @@ const knownContents = new WeakMap<Blob, ArrayBuffer>();
 /** The stored form of a host object; undefined for any other object. */
 export function describeHostObject(value: object, contentsOf: (blob: Blob) => ArrayBuffer): object | undefined {
   const type = tagOf(value);
-  if (type === "DOMException") {
+  // A subclass may have its own tag, and one of another realm is no instance.
+  if (value instanceof DOMException || type === "DOMException") {
     const { message, name, stack } = value as DOMException;
-    return { type, message, name, stack } satisfies HostObject;
+    return { type: "DOMException", message, name, stack } satisfies HostObject;
   }
   if ((type === "Blob" || type === "File") && "arrayBuffer" in value) {
     const blob = value as File;

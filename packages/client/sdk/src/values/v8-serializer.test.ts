@@ -91,6 +91,18 @@ test("values: other views keep their buffer and offset, and whether they track i
   expect([fixed.byteOffset, fixed.length, tracking.byteLength]).toEqual([1, 3, 6]);
 });
 
+test("values: a subclass of DOMException keeps its name and message, and an Error of that name stays an Error", async () => {
+  class TaggedError extends DOMException {
+    readonly [Symbol.toStringTag] = "QuotaExceededError";
+  }
+  const name = "QuotaExceededError";
+  const read = await roundTrip([new TaggedError("full", name), Object.assign(new Error("other"), { name })]);
+  expect(read.map((error) => [error instanceof DOMException, error.name, error.message])).toEqual([
+    [true, name, "full"],
+    [false, "Error", "other"],
+  ]);
+});
+
 test("values: Blob, File and DOMException round-trip", async () => {
   const blob = new Blob(["tea"], { type: "text/plain" });
   const file = new File(["x".repeat(5000)], "a.txt", { lastModified: 7 });
