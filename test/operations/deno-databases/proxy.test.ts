@@ -69,7 +69,7 @@ test("it reads through HTTPS_PROXY, with its credentials, and names a proxy that
   }
   expect(hosted.requests).toEqual([]);
   proxied = [];
-  expect(await importWith({ HTTPS_PROXY: `${CREDENTIALS}@${proxyAddress}` })).toMatchObject({ exitCode: 0 });
+  expect(await importWith({ HTTPS_PROXY: `http://${CREDENTIALS}@${proxyAddress}` })).toMatchObject({ exitCode: 0 });
   expect(new Set(proxied)).toEqual(new Set([new URL(sourceUrl).host]));
 });
 

@@ -1,7 +1,6 @@
 // One HTTP request to a KV Connect server, with a timeout and a limit on the response. It follows no redirect.
-import { codeOf, KvorumError } from "@kvorum/base";
+import { codeOf } from "@kvorum/base";
 import { LinkedAbortController } from "@kvorum/runtime";
-import { type Dispatcher, EnvHttpProxyAgent, fetch, type Headers } from "undici";
 import { REMOTE_RESPONSE_BYTES_MAX } from "../limits.ts";
 
 export interface Post {
@@ -10,7 +9,6 @@ export interface Post {
   readonly body: Uint8Array;
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
-  readonly dispatcher: Dispatcher;
 }
 
 export interface Answer {
@@ -29,41 +27,14 @@ export interface NoAnswer {
 
 const CUT_CODES = ["ECONNRESET", "EPIPE", "ETIMEDOUT", "EAI_AGAIN", "UND_ERR_SOCKET", "UND_ERR_CONNECT_TIMEOUT"];
 
-/**
- * Follows HTTPS_PROXY, with or without a scheme, and NO_PROXY, as Deno does.
- * HTTP_PROXY is ignored: only loopback is read without TLS, and a proxy would see the token.
- * @throws KvorumError invalid_argument — HTTPS_PROXY is not a URL
- */
-export function createDispatcher(): Dispatcher {
-  const proxy = process.env.https_proxy ?? process.env.HTTPS_PROXY ?? "";
-  try {
-    return new EnvHttpProxyAgent({
-      httpProxy: "",
-      httpsProxy: proxy === "" || proxy.includes("://") ? proxy : `http://${proxy}`,
-    });
-  } catch {
-    // Neither the value nor the cause is shown, since they may hold a password.
-    throw new KvorumError("invalid_argument", "--from-deno: HTTPS_PROXY is not the URL of a proxy", {
-      remedy: "write it as http://HOST:PORT, or unset it",
-    });
-  }
-}
-
 /** @throws the signal's reason */
-export async function postOnce({
-  url,
-  headers,
-  body,
-  timeoutMs,
-  signal,
-  dispatcher,
-}: Post): Promise<Answer | NoAnswer> {
+export async function postOnce({ url, headers, body, timeoutMs, signal }: Post): Promise<Answer | NoAnswer> {
   const controller = new LinkedAbortController(signal);
   const timer = setTimeout(() => controller.abort(), timeoutMs);
   let hasResponded = false;
   try {
     const request = { method: "POST", headers, body: Buffer.from(body), redirect: "manual" } as const;
-    const response = await fetch(url, { ...request, dispatcher, signal: controller.signal });
+    const response = await fetch(url, { ...request, signal: controller.signal });
     hasResponded = true;
     const chunks: Uint8Array[] = [];
     let bytes = 0;

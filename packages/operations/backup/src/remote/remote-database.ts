@@ -6,6 +6,7 @@ import { bytesToHex, compareBytes, KvorumError, successorOf } from "@kvorum/base
 import { type EncodedValue, type KeyRange, VERSIONSTAMP_BYTES } from "@kvorum/keyspace";
 import { encodeReadRequest, findReadAnswer, type ReadEntry } from "@kvorum/kv-connect/datapath";
 import { z } from "zod";
+import { followProxyVariables } from "../follow-proxy-variables.ts";
 import {
   REMOTE_ATTEMPTS_MAX,
   REMOTE_MESSAGE_CHARACTERS_MAX,
@@ -17,7 +18,7 @@ import {
   REMOTE_RETRY_MS_MAX,
 } from "../limits.ts";
 import { encodingFromDeno } from "../records/deno-format.ts";
-import { type Answer, createDispatcher, postOnce } from "./post-once.ts";
+import { type Answer, postOnce } from "./post-once.ts";
 import { findRedirectUrl, HEADER_WORD, resolveReadUrl, type Source, withoutSecrets } from "./source-access.ts";
 
 export interface RemoteOptions {
@@ -71,7 +72,6 @@ const metadataSchema = z.object({
 
 export class RemoteDatabase {
   readonly #options: RemoteOptions;
-  readonly #dispatcher = createDispatcher();
   #pageRecords = REMOTE_PAGE_RECORDS;
   /** Null: the next read begins with a metadata exchange. */
   #endpoint: Endpoint | null = null;
@@ -84,6 +84,10 @@ export class RemoteDatabase {
    * @throws KvorumError unauthenticated, permission_denied — the token; invalid_argument — the URL; unreachable; the signal's reason
    */
   static async connect(options: RemoteOptions): Promise<RemoteDatabase> {
+    // A source without TLS is on loopback, and a proxy would see its token.
+    if (options.source.url.protocol === "https:") {
+      followProxyVariables();
+    }
     const database = new RemoteDatabase(options);
     await database.#retry(() => database.#provideEndpoint());
     return database;
@@ -283,7 +287,7 @@ export class RemoteDatabase {
 
   async #post(url: URL, headers: Readonly<Record<string, string>>, body: Uint8Array): Promise<Attempt<Answer>> {
     const { timeoutMs, signal } = this.#options;
-    const answer = await postOnce({ url, headers, body, timeoutMs, signal, dispatcher: this.#dispatcher });
+    const answer = await postOnce({ url, headers, body, timeoutMs, signal });
     if (answer.kind === "none") {
       const problem = this.#quote(answer.problem);
       // A mistyped URL should not cost a minute of retries.

@@ -1,6 +1,8 @@
 // An archive in an S3 bucket. The AWS SDK reads the standard variables and files, and retries error responses. It retries neither a
 // body that breaks nor a request that stalls, so this store does.
 import { setMaxListeners } from "node:events";
+import http from "node:http";
+import https from "node:https";
 import type { Readable } from "node:stream";
 import {
   DeleteObjectCommand,
@@ -12,6 +14,7 @@ import {
 } from "@aws-sdk/client-s3";
 import { KvorumError } from "@kvorum/base";
 import { loadConfig } from "@smithy/core/config";
+import { followProxyVariables } from "../follow-proxy-variables.ts";
 import { S3_ATTEMPTS, S3_STALL_MS, S3_UPLOAD_BYTES_PER_MS } from "../limits.ts";
 import type { ObjectStore } from "./object-store.ts";
 
@@ -185,8 +188,17 @@ async function createClient(): Promise<Connection> {
     ...(endpoint !== "" && checksums === "" ? { requestChecksumCalculation: "WHEN_REQUIRED" } : {}),
     forcePathStyle: style === "path",
     followRegionRedirects: true,
+    requestHandler: createAgents(),
   });
   return { client, endpoint };
+}
+
+/** The SDK would create agents that know no proxy. The process's other requests, such as those to a local cluster, stay direct. */
+function createAgents(): { readonly httpAgent: http.Agent; readonly httpsAgent: https.Agent } {
+  const undo = followProxyVariables();
+  const agents = { httpAgent: http.globalAgent, httpsAgent: https.globalAgent };
+  undo?.();
+  return agents;
 }
 
 /** From the first variable that is set, else from the profile's S3 service section or the profile. Empty if it is not set. */
