@@ -28,8 +28,9 @@ const { value: plainValues } = fc.letrec((tie) => ({
 /** Takes the next choice among the encodings that V8 reads as one value. */
 type Choose = <T>(...options: readonly T[]) => T;
 
-function encodeVariant(value: unknown, choices: Iterator<number>): Uint8Array {
-  const choose: Choose = (...options) => options[choices.next().value % options.length] as never;
+function encodeVariant(value: unknown, choices: readonly number[]): Uint8Array {
+  let taken = 0;
+  const choose: Choose = (...options) => options[(choices[taken++ % choices.length] ?? 0) % options.length] as never;
   const writer = new ByteWriter();
   writer.raw(Uint8Array.of(0xff, choose(15, 16)));
   writeVariant(writer, value, choose);
@@ -46,7 +47,11 @@ function writeVariant(writer: ByteWriter, value: unknown, choose: Choose): void 
     Object.entries(object).flatMap(([name, member]) => [/^\d+$/.test(name) ? Number(name) : name, member]);
   if (typeof value === "string") {
     const isLatin1 = Buffer.from(value, "latin1").toString("latin1") === value;
-    const [tag, encoding] = choose(["c", "utf16le"] as const, ["S", "utf8"], isLatin1 ? ['"', "latin1"] : ["c", "utf16le"]);
+    const [tag, encoding] = choose<[string, BufferEncoding]>(
+      ["c", "utf16le"],
+      ["S", "utf8"],
+      isLatin1 ? ['"', "latin1"] : ["c", "utf16le"],
+    );
     writer.raw(new Uint8Array(choose(0, 1)));
     writeTag(writer, tag);
     writer.bytes(Buffer.from(value, encoding));
@@ -81,7 +86,7 @@ const describe = (data: Uint8Array): string =>
 
 test("storedValueToJsonText: a plain value has one readable text in all of V8's encodings, and imports as an equal value", () => {
   fc.assert(
-    fc.property(plainValues, fc.infiniteStream(fc.nat()), (value, choices) => {
+    fc.property(plainValues, fc.array(fc.nat(), { minLength: 20 }), (value, choices) => {
       const data = encodeVariant(value, choices);
       const text = exported(data);
       expect(text).not.toContain('{"$v8":');
