@@ -102,7 +102,7 @@ test("import: says what is out of order in a store that has data, that a program
   const [used, held, exhausted] = [new Project(), new Project(), new Project()];
   await importText(used, line(0));
   const { exitCode, stdout } = await used.pipe(line(0, OF_DEPLOY), "import", ...STORE);
-  expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/commitVersionstamp.*new --embedded store.*restore/s)]);
+  expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/seem older.*new --embedded store.*restore/s)]);
   expect(await importText(used, line(0, "00000000000000010000"))).toEqual({ ok: true, records: 1 });
 
   using kv = await openKv(held.pathOf("store"));
@@ -110,6 +110,22 @@ test("import: says what is out of order in a store that has data, that a program
   expect((await kv.get([0])).value).toBe(1);
 
   expect(await importText(exhausted, line(0, "f".repeat(20)))).toHaveProperty("outOfOrder");
+});
+
+test("import: refuses a key that ends in a versionstamp above the target's, before it writes that batch", async () => {
+  const [used, unused] = [new Project(), new Project()];
+  const text = line("ordinary", OF_DEPLOY) + line(OF_DEPLOY, OF_DEPLOY);
+  await importText(used, line(0));
+  expect(await used.pipe(text, "import", ...STORE)).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringMatching(new RegExp(`${OF_DEPLOY}.*commitVersionstamp.*new --embedded store`, "s")),
+  });
+  expect(await used.json("export", "all.ndjson", ...STORE)).toMatchObject({ records: 1 });
+
+  const [reached, id] = ["00000000000000010000", "9f86d081884c7d659a2f"];
+  expect(await importText(used, line(reached, OF_DEPLOY) + line(id, OF_DEPLOY))).toMatchObject({ records: 2 });
+  expect(await importText(unused, text)).toEqual({ ok: true, records: 2 });
+  expect(await importText(unused, text)).toEqual({ ok: true, records: 2 });
 });
 
 test("backup and restore carry the versionstamps into a cluster, which an import alone cannot", async () => {

@@ -52,7 +52,7 @@ export {
   versionstampFromBytes,
   versionstampToHex,
 } from "./versionstamp.ts";
-export { versionstampedKey } from "./versionstamped-key.ts";
+export { findKeyVersionstamp, versionstampedKey } from "./versionstamped-key.ts";
 export {
   findV8View,
   openV8,

@@ -11,7 +11,7 @@ export { type WrittenBackup, writeBackup } from "./file/write-backup.ts";
 export { countDenoMessages, type DenoPosition, denoSource } from "./records/deno-source.ts";
 export { exportToDeno } from "./records/deno-target.ts";
 export { exportRecords } from "./records/export-records.ts";
-export { importRecords, type SourcedRecord } from "./records/import-records.ts";
+export { importRecords, type SourcedRecord, type SourceVersionstamps } from "./records/import-records.ts";
 export { countOlderRecords, type OlderRecords, probeDatabase } from "./records/inspect-target.ts";
 export type { DatabaseReader } from "./records/read-batches.ts";
 export { formatEnd, formatHeader, type RecordsHeader } from "./records/record-line.ts";

@@ -1,6 +1,12 @@
 // The store or cluster that an import writes to. Applications keep versionstamps in keys and compare them, so a new store continues
-// above its source's. The versionstamps of any other target cannot be changed, and the import says what follows from that.
-import { countOlderRecords, type DatabaseReader, type OlderRecords, probeDatabase } from "@kvorum/backup";
+// above its source's. The versionstamps of any other target cannot be changed, so it refuses a key that a later commit could create again.
+import {
+  countOlderRecords,
+  type DatabaseReader,
+  type OlderRecords,
+  probeDatabase,
+  type SourceVersionstamps,
+} from "@kvorum/backup";
 import { codeOf, KvorumError } from "@kvorum/base";
 import { type Versionstamp, versionstampToHex } from "@kvorum/keyspace";
 import type { Submitter } from "@kvorum/sdk";
@@ -17,6 +23,9 @@ export interface OutOfOrder {
   readonly source: string;
   readonly target: string;
 }
+
+export const NEW_STORE_REMEDY =
+  "import into a new --embedded store that no program has open; kvorum backup and kvorum restore then make a cluster of it";
 
 /** @throws as withStoreOrCluster */
 export async function withImportTarget<T>(
@@ -97,14 +106,17 @@ export class ImportTarget implements Disposable {
 
   /**
    * A source's highest versionstamp may come last, and a pipe cannot be read twice. So this is checked for each write.
-   * @param highest of the source's versionstamps so far
+   * @throws KvorumError invalid_argument — a key ends in a versionstamp above the target's; of a read
    */
-  async beforeWrite(highest: string): Promise<void> {
+  async beforeWrite({ highest, highestInKeys }: SourceVersionstamps): Promise<void> {
     const state = (await unlessDenied(this.inspect())) ?? { wasEmpty: false, isNewStore: false, highest: "" };
     this.#state = { ...state, highest: highest > state.highest ? highest : state.highest };
     const { isNewStore, lastCommit = "" } = this.#state;
     if (isNewStore && this.#directory !== undefined && highest > lastCommit) {
       this.#state = { ...this.#state, isNewStore: await this.#continueAbove(this.#directory, highest) };
+    }
+    if (!this.#state.isNewStore && highestInKeys > lastCommit) {
+      await this.#assertReached(highestInKeys);
     }
   }
 
@@ -131,6 +143,16 @@ export class ImportTarget implements Disposable {
 
   [Symbol.dispose](): void {
     this.#submitter.close();
+  }
+
+  async #assertReached(inKey: string): Promise<void> {
+    const probe = await unlessDenied(probeDatabase(this.access));
+    if (probe === undefined || probe.versionstamp < inKey) {
+      const found =
+        probe === undefined ? "the token may not read the target's" : `the target is only at ${probe.versionstamp}`;
+      const text = `cannot import a key that ends in the versionstamp ${inKey}: ${found}, so a new key with commitVersionstamp() could overwrite it`;
+      throw new KvorumError("invalid_argument", text, { remedy: NEW_STORE_REMEDY });
+    }
   }
 
   /** Such a store is new even if a failed import or an application has created it. */

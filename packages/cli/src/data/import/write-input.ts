@@ -4,7 +4,7 @@ import { counted, KvorumError } from "@kvorum/base";
 import type { CliContext } from "../../frame/cli-context.ts";
 import type { CommandReport } from "../../frame/run-command.ts";
 import type { ImportInput } from "./import-input.ts";
-import type { ImportTarget } from "./import-target.ts";
+import { type ImportTarget, NEW_STORE_REMEDY } from "./import-target.ts";
 
 /** A part of a command's report. */
 export interface Finding {
@@ -35,7 +35,7 @@ export async function writeInput<Position extends { readonly records: number }>(
     await importRecords(source, {
       ...target.access,
       signal,
-      beforeWrite: (highest) => target.beforeWrite(highest),
+      beforeWrite: (versionstamps) => target.beforeWrite(versionstamps),
       onWritten: async (records, position, commit) => {
         written += records;
         target.wrote(commit);
@@ -83,8 +83,8 @@ export function describeOrder({ outOfOrder }: ImportTarget): Finding {
     return NO_FINDING;
   }
   const text = `warning: the target's versionstamps continue after ${outOfOrder.target}, and the source's reach ${outOfOrder.source}
-  new keys with commitVersionstamp() will sort before imported ones and may overwrite them, and new writes will seem older than stored versionstamps
-  to avoid that, import into a new --embedded store that no program has open; kvorum backup and kvorum restore then make a cluster of it
+  new writes will seem older than any versionstamps that the application has stored
+  to avoid that, ${NEW_STORE_REMEDY}
 `;
   return { fields: { outOfOrder }, text };
 }

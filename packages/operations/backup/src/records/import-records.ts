@@ -2,7 +2,12 @@
 // are always a prefix of the source. So an import can be restarted, or resumed from any reported position.
 // The next batch is parsed while one is in flight. Two in flight could be reordered by a retry.
 import { assert, KvorumError } from "@kvorum/base";
-import { ATOMIC_WRITE_BYTES_MAX, ATOMIC_WRITE_KEY_BYTES_MAX, type Versionstamp } from "@kvorum/keyspace";
+import {
+  ATOMIC_WRITE_BYTES_MAX,
+  ATOMIC_WRITE_KEY_BYTES_MAX,
+  findKeyVersionstamp,
+  type Versionstamp,
+} from "@kvorum/keyspace";
 import type { Mutation } from "@kvorum/kv";
 import type { Submitter } from "@kvorum/sdk";
 import { IMPORT_BATCH_RECORDS } from "../limits.ts";
@@ -49,14 +54,22 @@ export interface SourcedRecord<Position> {
   readonly position: Position;
 }
 
+/** Up to the end of a write, in hex; "" for none. */
+export interface SourceVersionstamps {
+  /** The highest that a record has. */
+  readonly highest: string;
+  /** The highest that a key ends in. */
+  readonly highestInKeys: string;
+}
+
 export interface ImportOptions<Position> {
   readonly submitter: Pick<Submitter, "submit">;
   readonly database: string;
   readonly timeoutMs: number;
   /** Aborted: what was read is written, and no more is read. */
   readonly signal: AbortSignal;
-  /** @param highest of the source's versionstamps up to the end of this write, in hex; "" if it has none */
-  readonly beforeWrite?: (highest: string) => Promise<void>;
+  /** If it throws, that batch is not written. */
+  readonly beforeWrite?: (source: SourceVersionstamps) => Promise<void>;
   /** Everything up to `position` has been committed. */
   readonly onWritten: (records: number, position: Position, commit: Versionstamp) => Promise<void>;
 }
@@ -70,8 +83,8 @@ export async function importRecords<Position>(
   source: AsyncIterable<SourcedRecord<Position>>,
   options: ImportOptions<Position>,
 ): Promise<void> {
-  for await (const { mutations, position, highest } of readAhead(batchesOf(source, options.signal))) {
-    await options.beforeWrite?.(highest);
+  for await (const { mutations, position, ...versionstamps } of readAhead(batchesOf(source, options.signal))) {
+    await options.beforeWrite?.(versionstamps);
     await options.onWritten(mutations.length, position, await write(mutations, options));
   }
 }
@@ -81,23 +94,26 @@ async function* batchesOf<Position>(
   source: AsyncIterable<SourcedRecord<Position>>,
   signal: AbortSignal,
 ): AsyncGenerator<
-  { readonly mutations: readonly Mutation[]; readonly position: Position; readonly highest: string },
+  { readonly mutations: readonly Mutation[]; readonly position: Position } & SourceVersionstamps,
   void
 > {
   const batch = new WriteBatch();
   let highest = "";
+  let highestInKeys = "";
   let last: SourcedRecord<Position> | undefined;
   let failure: { readonly error: unknown } | undefined;
   try {
     for await (const next of signal.aborted ? [] : source) {
       if (last !== undefined && !batch.hasCapacityFor(next.record)) {
-        yield { mutations: batch.take(), position: last.position, highest };
+        yield { mutations: batch.take(), position: last.position, highest, highestInKeys };
       }
       batch.add(next.record);
       last = next;
-      if (next.versionstamp !== undefined && next.versionstamp > highest) {
-        highest = next.versionstamp;
-      }
+      const { versionstamp = "" } = next;
+      const inKey = findKeyVersionstamp(next.record.key) ?? "";
+      highest = versionstamp > highest ? versionstamp : highest;
+      // No record is older than the commit in its key, so higher digits are an id of another kind.
+      highestInKeys = inKey <= versionstamp && inKey > highestInKeys ? inKey : highestInKeys;
       if (signal.aborted) {
         break;
       }
@@ -106,7 +122,7 @@ async function* batchesOf<Position>(
     failure = { error };
   }
   if (last !== undefined) {
-    yield { mutations: batch.take(), position: last.position, highest };
+    yield { mutations: batch.take(), position: last.position, highest, highestInKeys };
   }
   if (failure !== undefined && !signal.aborted) {
     throw failure.error;
