@@ -81,7 +81,7 @@ function writeVariant(writer: ByteWriter, value: unknown, choose: Choose): void 
 const exported = (data: Uint8Array): string => storedValueToJsonText({ encoding: "v8", data });
 const imported = (text: string): Uint8Array => storedValueFromJson(parseJson(text)).data;
 /** As V8 itself reads it, with the order of members and the sign of zero. Node knows only version 15. */
-const describe = (data: Uint8Array): string =>
+const asRead = (data: Uint8Array): string =>
   inspect(deserialize(Uint8Array.of(0xff, 15, ...data.subarray(2))), { depth: null });
 
 test("storedValueToJsonText: a plain value has one readable text in all of V8's encodings, and imports as an equal value", () => {
@@ -91,7 +91,7 @@ test("storedValueToJsonText: a plain value has one readable text in all of V8's 
       const text = exported(data);
       expect(text).not.toContain('{"$v8":');
       expect(text).toBe(exported(serialize(value)));
-      expect(describe(imported(text))).toBe(describe(data));
+      expect(asRead(imported(text))).toBe(asRead(data));
     }),
     { numRuns: 1_000 },
   );
