@@ -90,6 +90,8 @@ export const ARCHIVE_DESTINATIONS_MAX = 64;
 
 /** Sampling of the scheduling delay stops with this many unread samples: five seconds, after which the scenario has ended. */
 export const UNREAD_SCHEDULING_SAMPLES_MAX = 100;
+/** How often a pause of the optimizer is reconsidered, in ms: several observations. */
+export const OPTIMIZER_PAUSE_CHECK_MS = 1_000;
 /** An observation takes no further batch of commits beyond this many: about 1 MB, and more than a leader commits between two. */
 export const OBSERVED_COMMITS_MAX = 20_000;
 

@@ -1,8 +1,8 @@
 export { environment } from "./environment.ts";
-export { tuneGarbageCollector } from "./garbage-collector.ts";
 export { isPermitted } from "./is-permitted.ts";
 export { LinkedAbortController } from "./linked-abort-controller.ts";
 export { minimalList } from "./minimal-list.ts";
 export { realTime } from "./real-time.ts";
 export { findCoarseTimerTickMs } from "./timer-resolution.ts";
+export { setOptimizing, tuneGarbageCollector } from "./v8-flags.ts";
 export { delay, nextIteration } from "./waits.ts";

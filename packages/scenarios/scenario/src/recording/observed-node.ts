@@ -35,7 +35,7 @@ export function observedNode(node: ClusterNode, options: ObservedNodeOptions): C
     readJournal: async (cursor, timeoutMs = JOURNAL_TIMEOUT_MS) => {
       if (hasStream) {
         const fromIndex = options.commitsFromIndex();
-        const response = observe({ cursor, commitsFromIndex: fromIndex }, timeoutMs);
+        const response = observe({ cursor, commitsFromIndex: fromIndex, isMeasuring: true }, timeoutMs);
         answerWaiting(async () => (await response).status);
         try {
           latest = { ...(await response), fromIndex };

@@ -37,7 +37,7 @@ test.for([
   [ids[5], ids[1]],
 ])("pairMeasurers: a link that is wrong only from %s to %s fails the check, and only it is retried", async (wrong) => {
   const { rows, measured } = await measure((from, to) => (from === wrong[0] && to === wrong[1] ? 20 : 0));
-  expect(measured.slice(21)).toEqual([`${ids[1]} ${ids[5]} 15`, `${ids[1]} ${ids[5]} 15`]);
+  expect(measured.slice(21)).toEqual([`${ids[1]} ${ids[5]} 5`, `${ids[1]} ${ids[5]} 15`]);
   expect(linksCheck(rows, { mode: "live", busy: null })).toMatchObject({
     ok: false,
     detail: expect.stringContaining("2 of 42 are off"),

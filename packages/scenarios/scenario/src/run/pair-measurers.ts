@@ -12,14 +12,13 @@ type Measurer = Pick<ClusterNode, "datacenter" | "measureLinks">;
 export function pairMeasurers(nodes: readonly Measurer[], topology: Topology): readonly Measurer[] {
   return nodes.map((node, position) => {
     let to = nodes.slice(position + 1).map(({ datacenter }): string => datacenter);
-    let samplesMax = LINK_FIRST_SAMPLES;
+    let attempt = 0;
     return {
       datacenter: node.datacenter,
       async measureLinks({ samples, timeoutMs }) {
-        const request = { samples: Math.min(samples, samplesMax), timeoutMs, to };
+        const request = { samples: Math.min(samples, LINK_FIRST_SAMPLES[attempt++] ?? samples), timeoutMs, to };
         const links = to.length === 0 ? [] : (await node.measureLinks(request)).filter((it) => to.includes(it.to));
         to = links.filter((link) => !isLinkAsConfigured(linkRowOf(link, topology))).map((link) => link.to);
-        samplesMax = Number.POSITIVE_INFINITY;
         return links.flatMap((link) => [link, { ...link, from: link.to, to: link.from }]);
       },
     };

@@ -92,7 +92,7 @@ test("Admin: observations are answered in order, and continue after an error and
   await using node = await run({ ...services, admin: { ...services.admin, observe } });
   const admin = connectAdmin(node.address);
   const echo = async (commitsFromIndex: number, timeoutMs?: number) =>
-    (await admin.observe({ cursor: null, commitsFromIndex }, timeoutMs)).schedulingDelaysMs[0];
+    (await admin.observe({ cursor: null, commitsFromIndex, isMeasuring: false }, timeoutMs)).schedulingDelaysMs[0];
   expect(await Promise.all([echo(1), echo(2), echo(3)])).toEqual([1, 2, 3]);
   await expect(echo(8)).rejects.toMatchObject({ code: "data_corrupt" });
   await expect(echo(9, 20)).rejects.toMatchObject({ code: "deadline_exceeded" });
