@@ -6,9 +6,6 @@ import { findForm, type Json, type JsonObject } from "./json-form.ts";
 
 /** `value` as a document that JSON.stringify writes without loss; decodeJsonValue gives an equal value back. */
 export function encodeJsonValue(value: unknown): Json {
-  if (typeof value !== "object") {
-    return encodePrimitive(value);
-  }
   try {
     return encode(value, { ancestors: [], membersLeft: MEMBERS_MAX });
   } catch (error) {
@@ -34,13 +31,6 @@ function encode(value: unknown, traversal: Traversal): Json {
   if (--traversal.membersLeft < 0) {
     throw new NotRepresentableError();
   }
-  if (typeof value !== "object") {
-    return encodePrimitive(value);
-  }
-  return value === null ? null : encodeObject(value, traversal);
-}
-
-function encodePrimitive(value: unknown): Json {
   switch (typeof value) {
     case "string":
     case "boolean":
@@ -53,6 +43,8 @@ function encodePrimitive(value: unknown): Json {
       return { $bigint: `${value}` };
     case "undefined":
       return { $undefined: true };
+    case "object":
+      return value === null ? null : encodeObject(value, traversal);
     default:
       throw new KvorumError("invalid_argument", `a ${typeof value} is not a value that can be stored`);
   }

@@ -5,4 +5,3 @@ export { excerpt } from "./excerpt.ts";
 export { findForm, isJsonObject, type Json, type JsonObject } from "./json-form.ts";
 export { findJson, parseJson } from "./parse-json.ts";
 export { readableValueToJson, storedKeyToJson, storedValueFromJson, storedValueToJsonText } from "./stored-json.ts";
-export { translateFromJson } from "./translate-from-json.ts";

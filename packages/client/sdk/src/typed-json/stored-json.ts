@@ -6,7 +6,6 @@ import { v8Serializer } from "../values/v8-serializer.ts";
 import { bytesFrom, decodeJsonValue } from "./decode-json-value.ts";
 import { encodeJsonValue } from "./encode-json-value.ts";
 import { findForm, isJsonObject, type Json, type JsonObject } from "./json-form.ts";
-import { translateToJson } from "./translate-to-json.ts";
 
 /** `{key}`, or `{keyBytes}` in base64 if the bytes are not an encoded tuple. */
 export function storedKeyToJson(key: Uint8Array): JsonObject {
@@ -28,7 +27,7 @@ export function storedValueToJsonText(value: EncodedValue): string {
   if (value.encoding !== "v8") {
     return JSON.stringify(encodeJsonValue(decodeValue(value, v8Serializer)));
   }
-  return translateToJson(value.data) ?? findTypedText(value) ?? JSON.stringify(exactFormOf(value));
+  return findTypedText(value) ?? JSON.stringify(exactFormOf(value));
 }
 
 /** Typed JSON for display: the stored bytes, as `$v8`, only if they cannot be decoded. */

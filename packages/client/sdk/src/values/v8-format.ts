@@ -1,9 +1,5 @@
 // The tables of V8's value format that reader and writer share. keyspace/src/walk-v8.ts describes its structure.
 
-/** A tag, and the version of the format that is written. */
-export const V8_HEADER = 0xff0f;
-export const V8_HEADER_BYTES = 2;
-
 export const VIEW_TAGS: Readonly<Record<string, string>> = {
   Int8Array: "b",
   Uint8Array: "B",

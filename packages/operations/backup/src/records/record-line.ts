@@ -24,7 +24,6 @@ import {
   storedKeyToJson,
   storedValueFromJson,
   storedValueToJsonText,
-  translateFromJson,
 } from "@kvorum/sdk/typed-json";
 import { EXPIRE_AT_MS_MIN } from "../limits.ts";
 import { formFromKvUtils, isKvUtilsKey } from "./kv-utils-json.ts";
@@ -73,32 +72,14 @@ export function formatRecord(record: ImportedRecord & { readonly versionstamp?: 
  * @throws KvorumError invalid_argument — not one of the three kinds, or a record that the store would reject
  */
 export function parseRecordsLine(text: string): RecordsLine {
-  return findTranslatedLine(text) ?? lineFrom(parseObject(text));
-}
-
-/** With no other brace before it, this can only be the record's own member. */
-const BEFORE_VALUE = /^\{"key":[^{]*?, ?"value": ?/;
-
-/** Parses the line with a placeholder for its value, which is translated instead. Errors are left to a parse of the real text. */
-function findTranslatedLine(text: string): RecordsLine | undefined {
-  const [beginning] = BEFORE_VALUE.exec(text) ?? [];
-  const translated = beginning === undefined ? undefined : translateFromJson(text, beginning.length);
-  try {
-    return translated && lineFrom(parseObject(`${beginning}null${text.slice(translated.end)}`), translated.value);
-  } catch {
-    return undefined;
-  }
-}
-
-/** @param value replaces that of the document */
-function lineFrom(document: JsonObject, value?: EncodedValue): RecordsLine {
+  const document = parseObject(text);
   if (document.kvorum !== undefined) {
     return { kind: "header", header: headerFrom(document) };
   }
   if (document.end !== undefined) {
     return { kind: "end", records: endFrom(document.end) };
   }
-  const record = recordFrom(document, value);
+  const record = recordFrom(document);
   validateAtomicWrite({ commitId: null, checks: [], mutations: [{ kind: "set", ...record }] });
   const { versionstamp } = document;
   // A user's own records may have anything in this field.
@@ -139,7 +120,7 @@ function assertFields(document: JsonObject): void {
   }
 }
 
-function recordFrom(document: JsonObject, translated?: EncodedValue): ImportedRecord {
+function recordFrom(document: JsonObject): ImportedRecord {
   assertFields(document);
   const { key, value, expireAtMs } = document;
   if (value === undefined) {
@@ -149,7 +130,7 @@ function recordFrom(document: JsonObject, translated?: EncodedValue): ImportedRe
     return recordFrom({ key: key.map(formFromKvUtils), value: formFromKvUtils(value) });
   }
   const expiry = expireAtMs === undefined ? {} : { expireAtMs: expiryFrom(expireAtMs) };
-  return { key: keyFrom(document), value: translated ?? storedValueFromJson(value), ...expiry };
+  return { key: keyFrom(document), value: storedValueFromJson(value), ...expiry };
 }
 
 function keyFrom({ key, keyBytes }: JsonObject): Uint8Array {
