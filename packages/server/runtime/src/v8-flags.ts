@@ -18,9 +18,13 @@ export function tuneGarbageCollector(heapGrowthPercent = 200): void {
   setFlags([...COLLECTOR_FLAGS, `--heap-growing-percent=${heapGrowthPercent}`]);
 }
 
-/** Switches the optimizing compilers. Code that is already optimized stays so. */
+/**
+ * Switches the optimizing compilers. Code that is already optimized stays so. It sets their filters, because a flag that enables a
+ * compiler crashes a process that was started with --jitless.
+ */
 export function setOptimizing(isOn: boolean): void {
-  setFlags(isOn ? ["--maglev", "--turbofan"] : ["--no-maglev", "--no-turbofan"]);
+  const filter = isOn ? "*" : "~";
+  setFlags([`--maglev-filter=${filter}`, `--turbo-filter=${filter}`]);
 }
 
 function setFlags(flags: readonly string[]): void {

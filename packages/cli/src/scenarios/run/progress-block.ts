@@ -17,7 +17,7 @@ export interface BlockOptions {
 
 /** What the steps of a run are called. */
 export const STEP_TEXTS = {
-  links: "checking every link",
+  links: "warming up, and checking every link",
   clients: "opening clients",
   load: "load",
   rest: "healing, and waiting for the replicas",

@@ -189,7 +189,7 @@ test("run view: without a terminal a line per step, phase and fault, one a secon
   view.clear();
   expect(written).toEqual([
     "starting 7 datacenters\n",
-    "checking every link\n",
+    "warming up, and checking every link\n",
     "measure · 12.30 s · 99 writes\n",
     `measure · 12.30 s · 99 writes · begins: ${FAULT}\n`,
     `healing, and waiting for the replicas · ends: ${FAULT}\n`,
