@@ -50,7 +50,7 @@ test("--data: the root of a repository is not ignored, but the files with its to
   expect(readFileSync(join(place.directory, ".gitignore"), "utf8")).toBe(".env\n/cluster.json\n");
 });
 
-test("a new store or restore is private and ignored, and a fixture or the store of a file can be committed", async () => {
+test("a new store or restore is private and ignored, and a fixture in an existing directory can be committed", async () => {
   await using place = new Workplace();
   git(place, "init", "--quiet");
   mkdirSync(join(place.directory, "fixture"));
@@ -60,18 +60,12 @@ test("a new store or restore is private and ignored, and a fixture or the store 
   }
   await place.json("backup", ".git/store.backup", "--embedded", "store");
   await place.json("restore", ".git/store.backup", "--embedded", "--data", "restored");
-  expect(git(place, "status", "--porcelain")).toBe("?? app.db\n?? app.db.kvorum/\n?? fixture/\n");
+  expect(git(place, "status", "--porcelain")).toBe("?? app.db\n?? fixture/\n");
   const modes = ["store", "app.db.kvorum", "restored"].map((it) => statSync(join(place.directory, it)).mode & 0o777);
   expect(modes).toEqual([0o700, 0o700, 0o700]);
-  git(place, "add", "--all");
+  git(place, "add", "fixture");
   git(place, "checkout-index", "--all", "--prefix=clone/");
-  for (const store of ["clone/fixture", "clone/app.db"]) {
-    expect(await place.json("get", '["session"]', "--embedded", store)).toMatchObject({ value: "secret" });
-  }
-  rmSync(join(place.directory, "clone/app.db.kvorum"), { recursive: true });
-  expect((await place.run("get", '["session"]', "--embedded", "clone/app.db")).stderr).toContain(
-    "holds no data itself",
-  );
+  expect(await place.json("get", '["session"]', "--embedded", "clone/fixture")).toMatchObject({ value: "secret" });
 });
 
 test("--embedded=~/x: is the store that openKv() opens for that path", async () => {

@@ -11,12 +11,6 @@ export function providePrivateDirectory(directory: string): void {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory()) {
     return;
   }
-  createOwnerOnlyDirectory(directory);
-  writeToFile(join(directory, ".gitignore"), "*\n", { flag: "a" });
-}
-
-/** Succeeds if the directory exists. */
-export function createOwnerOnlyDirectory(directory: string): void {
   try {
     mkdirSync(directory, { mode: OWNER_ONLY_DIRECTORY_MODE });
   } catch (error) {
@@ -27,4 +21,5 @@ export function createOwnerOnlyDirectory(directory: string): void {
     // With `recursive` it also succeeds if another process has just created the directory. Any other error recurs.
     mkdirSync(directory, { mode: OWNER_ONLY_DIRECTORY_MODE, recursive: true });
   }
+  writeToFile(join(directory, ".gitignore"), "*\n", { flag: "a" });
 }
