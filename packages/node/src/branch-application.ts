@@ -29,6 +29,7 @@ import {
   type Gateway,
   type Operation,
   type Outcome,
+  replacesValue,
   TOKEN_DATABASE,
 } from "@kvorum/kv";
 import type { BranchApplyProgress, BranchApplyRequest, SinceFork } from "@kvorum/protocol";
@@ -130,7 +131,7 @@ class Application {
     return new Application(parts, surviving, new BranchConflicts(forkIndex, sinceFork), startIndex);
   }
 
-  /** @param steps no two of them share a key */
+  /** @param steps none of them depends on what another writes */
   async commitAll(steps: readonly Step[]): Promise<readonly Fate[]> {
     const read = await Promise.all(
       steps.map(async (step) => ({
@@ -225,24 +226,36 @@ class Application {
   }
 }
 
-/** A command's keys are read before it is submitted, so it must wait for the earlier commands on those keys. */
+/**
+ * A command's keys are read before it is submitted, so it must wait for the earlier commands on those keys. Only a sum, a minimum or
+ * a maximum does not wait for another, which cannot conflict with it.
+ */
 function splitAtSharedKeys(steps: readonly Step[]): readonly (readonly Step[])[] {
   const batches: Step[][] = [[]];
   const used = new Set<string>();
+  const usedExclusively = new Set<string>();
   for (const step of steps) {
     const write = step.command.kind === "write" ? step.command.write : undefined;
-    const names =
-      write === undefined ? [] : keysOf(write).map((key) => nameOf({ database: write.database ?? "", key }));
-    if (names.some((name) => used.has(name))) {
+    const names = namesOf(write);
+    const exclusive = namesOf(write && { ...write, mutations: write.mutations.filter(replacesValue) });
+    if (exclusive.some((name) => used.has(name)) || names.some((name) => usedExclusively.has(name))) {
       batches.push([]);
       used.clear();
+      usedExclusively.clear();
     }
     batches.at(-1)?.push(step);
     for (const name of names) {
       used.add(name);
     }
+    for (const name of exclusive) {
+      usedExclusively.add(name);
+    }
   }
   return batches;
+}
+
+function namesOf(write: AtomicWrite | undefined): readonly string[] {
+  return write === undefined ? [] : keysOf(write).map((key) => nameOf({ database: write.database ?? "", key }));
 }
 
 /** The token may have been revoked since the fork, without a trace. Revocations are reapplied like any write. */

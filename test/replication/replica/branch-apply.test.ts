@@ -63,6 +63,8 @@ function entryOf(epoch: number, index: number, writes: readonly AtomicWrite[]): 
 class Survivor implements Gateway {
   /** The first entry that the log still has. */
   firstIndex = 1;
+  /** The kinds of the submitted operations, in order. */
+  readonly submitted: string[] = [];
   /** Runs once, between the next read of a branch's key and its write. */
   beforeCommit: (() => void) | undefined;
   readonly #state = openMemoryStores(createMemoryDisk({ random: createPrng(0) })).state;
@@ -92,6 +94,7 @@ class Survivor implements Gateway {
   }
 
   submit(operation: Operation, _context: unknown, onOutcome: (outcome: Outcome) => void): void {
+    this.submitted.push(operation.kind);
     if (operation.kind === "read") {
       const versionstamp = createVersionstamp({
         epoch: createEpoch(1),
@@ -230,4 +233,10 @@ test("branch apply: without the log since the fork, sums apply only to a counter
   node.firstIndex = 3;
   expect(await node.apply()).toMatchObject({ applied: 2, refused: 1, refusal: expect.stringContaining("compacted") });
   expect(["changed", "unchanged"].map((key) => node.get(key)?.charCodeAt(0))).toEqual([1, 3]);
+});
+
+test("branch apply: sums on one counter share their round trips", async () => {
+  const node = new Survivor([increment("visits")], [increment("visits")], [increment("visits")]);
+  expect(await node.apply()).toMatchObject({ applied: 3 });
+  expect(node.submitted.slice(node.submitted.indexOf("commit"))).toEqual(["commit", "commit", "commit"]);
 });
