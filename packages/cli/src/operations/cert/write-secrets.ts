@@ -34,6 +34,10 @@ export async function writeSecrets(plan: SecretsPlan): Promise<WrittenSecrets> {
   const { directory, cluster, expiresAt } = plan;
   const datacenters = plan.datacenters.map((datacenter) => ({ datacenter, hosts: hostsOf(datacenter, plan) }));
   requireOutputDirectory(directory);
+  // By pattern, since users save further tokens here.
+  for (const pattern of ["*.key", "*.token"]) {
+    await ignoreInGit(join(directory, pattern));
+  }
   const isCaNew = !["ca.crt", "ca.key"].some((file) => existsSync(join(directory, file)));
   if (isCaNew) {
     await writePair(join(directory, "ca"), await createCa());
@@ -45,7 +49,6 @@ export async function writeSecrets(plan: SecretsPlan): Promise<WrittenSecrets> {
   }
   await writePair(join(directory, "client"), await certify(ca, { name: "client", expiresAt, datacenter: null }));
   const tokenFile = join(directory, "root.token");
-  await ignoreInGit(tokenFile);
   if (!existsSync(tokenFile)) {
     await writeFileAtomic(tokenFile, `${createToken("root")}\n`);
   }
@@ -101,7 +104,6 @@ function canSign({ cert, key }: Certified): boolean {
 }
 
 async function writePair(stem: string, { cert, key }: Certified): Promise<void> {
-  await ignoreInGit(`${stem}.key`);
   await writeFileAtomic(`${stem}.key`, key);
   await writeFileAtomic(`${stem}.crt`, cert);
   await chmod(`${stem}.crt`, READ_BY_ALL);

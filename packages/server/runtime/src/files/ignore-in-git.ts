@@ -4,7 +4,7 @@ import { appendFile, mkdir, readFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 
 /**
- * Adds a rule for this file alone to the .gitignore beside it, unless that has the rule or ignores the whole directory. The directory
+ * Adds a rule for this file or pattern alone to the .gitignore beside it, unless that has the rule or ignores the whole directory. The directory
  * may hold the user's files and rules too. Call it before writing the file.
  */
 export async function ignoreInGit(path: string): Promise<void> {
