@@ -30,10 +30,10 @@ export function routedStores(choose: typeof databaseOf): StoreHost {
 }
 
 /** From now on the handles of every openKv() and the jobs of Deno.cron() follow routeOpenKv(). */
-export function installRoutedOpenKv(): void {
+export function installRoutedOpenKv(until?: AbortSignal): void {
   // A script or `kvorum dev` hosts kvorum's openKv() and runs the jobs itself.
   const isHostedByTool = findHost("local") !== undefined;
-  hostStores({ ...ROUTED_STORES, takes: (entry) => entry === "deno" || !isHostedByTool });
+  hostStores({ ...ROUTED_STORES, takes: (entry) => entry === "deno" || !isHostedByTool }, until);
   if (!isHostedByTool) {
     installRoutedCron();
   }

@@ -7,7 +7,10 @@ import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { createCluster } from "../emulated/create-cluster.ts";
 import { installRoutedOpenKv, routeOpenKv } from "./route-open-kv.ts";
 
-installRoutedOpenKv();
+// Other files share this worker.
+const finished = new AbortController();
+afterAll(() => finished.abort());
+installRoutedOpenKv(finished.signal);
 const openKv: (path?: string) => Promise<DenoKv> = Reflect.get(globalThis, "Deno").openKv;
 const kv = await openKv();
 afterAll(() => void Reflect.deleteProperty(globalThis, "Deno"));

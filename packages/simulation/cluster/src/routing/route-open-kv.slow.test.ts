@@ -1,17 +1,18 @@
 import type { DenoKv } from "@kvorum/host/open-kv";
-import { afterAll, expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { createCluster } from "../emulated/create-cluster.ts";
 import { installRoutedOpenKv, routeOpenKv } from "./route-open-kv.ts";
-
-installRoutedOpenKv();
-const openKv: (path?: string) => Promise<DenoKv> = Reflect.get(globalThis, "Deno").openKv;
-const kv = await openKv();
-afterAll(() => void Reflect.deleteProperty(globalThis, "Deno"));
 
 test("routeOpenKv: without virtualTime, a cron job runs at the next real minute", {
   tags: ["full"],
   timeout: 120_000,
 }, async () => {
+  // Not at import: other files share this worker, and no hook runs after a file whose tests are skipped.
+  const finished = new AbortController();
+  onTestFinished(() => finished.abort());
+  installRoutedOpenKv(finished.signal);
+  const openKv: (path?: string) => Promise<DenoKv> = Reflect.get(globalThis, "Deno").openKv;
+  const kv = await openKv();
   await using cluster = await createCluster("local");
   routeOpenKv(cluster);
   const stop = new AbortController();
