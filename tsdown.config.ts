@@ -234,6 +234,8 @@ const published = defineConfig({
   banner: { dts: '/// <reference types="node" />' },
   outputOptions: {
     chunkFileNames,
+    // Editors take the documentation from the declarations.
+    comments: { legal: true, jsdoc: false },
     codeSplitting: { groups: Object.entries(CHUNK_ROOTS).map(([name, test]) => ({ name, test })) },
   },
   copy: Object.entries(PROTO_DIRECTORIES).map(([library, directory]) => ({
