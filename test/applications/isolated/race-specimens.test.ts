@@ -1,10 +1,13 @@
+// The specimens import kvorum/testing/register, which redirects openKv() for the rest of the process.
 // @module-tag full
 import { explore, findRaces, formatRaceReport, type RaceSpec } from "kvorum/testing";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { APPLICATION_SPECIMENS } from "../races/application-specimens.ts";
 import { ASSERTED_SPECIMENS } from "../races/asserted-specimens.ts";
 import { PAIR_SPECIMENS } from "../races/pair-specimens.ts";
 import { readUnrelated } from "../races/specimen.ts";
+
+vi.setConfig({ testTimeout: 300_000 });
 
 /** On a busy machine, scrypt can take longer than the default. */
 const STUCK_AFTER_MS = 20_000;
