@@ -68,6 +68,27 @@ test("a new store or restore is private and ignored, and a fixture in an existin
   expect(await place.json("get", '["session"]', "--embedded", "clone/fixture")).toMatchObject({ value: "secret" });
 });
 
+test.each(["app.db", "data/app [1].db"])(
+  "Deno.openKv(%j): a clone starts with a new store, and a store that lost its data does not",
+  async (path) => {
+    await using place = new Workplace();
+    const register = import.meta.resolve("../../../packages/kvorum/src/register.ts");
+    const program = `import "${register}"; const kv = await Deno.openKv(${JSON.stringify(path)});
+      console.log(String((await kv.get(["a"])).value)); await kv.set(["a"], 1); kv.close();`;
+    writeFileSync(join(place.directory, "main.mjs"), program);
+    const start = (directory: string) =>
+      execFileSync(process.execPath, ["main.mjs"], { cwd: join(place.directory, directory), stdio: "pipe" }).toString();
+    expect([start("."), start(".")]).toEqual(["null\n", "1\n"]);
+    git(place, "init", "--quiet");
+    git(place, "add", "--all");
+    git(place, "checkout-index", "--all", "--prefix=clone/");
+    expect(git(place, "ls-files")).not.toContain(".db");
+    expect(start("clone")).toBe("null\n");
+    rmSync(join(place.directory, `${path}.kvorum`), { recursive: true });
+    expect(() => start(".")).toThrow("data_mismatch");
+  },
+);
+
 test("--embedded=~/x: is the store that openKv() opens for that path", async () => {
   await using place = new Workplace();
   vi.stubEnv("HOME", join(place.directory, "home"));

@@ -7,7 +7,8 @@ import { isIP } from "node:net";
 import { join } from "node:path";
 import { createToken, peerName, readPemFile } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
-import { ignoreInGit, requireOutputDirectory, writeFileAtomic } from "@kvorum/runtime/files";
+import { requireOutputDirectory, writeFileAtomic } from "@kvorum/runtime/files";
+import { ignorePatternInGit } from "@kvorum/storage";
 import { type Certified, certify, createCa } from "./certificate-authority.ts";
 
 export interface SecretsPlan {
@@ -36,7 +37,7 @@ export async function writeSecrets(plan: SecretsPlan): Promise<WrittenSecrets> {
   requireOutputDirectory(directory);
   // By pattern, since users save further tokens here.
   for (const pattern of ["*.key", "*.token"]) {
-    await ignoreInGit(join(directory, pattern));
+    ignorePatternInGit(directory, pattern);
   }
   const isCaNew = !["ca.crt", "ca.key"].some((file) => existsSync(join(directory, file)));
   if (isCaNew) {

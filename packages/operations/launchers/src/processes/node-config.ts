@@ -1,5 +1,6 @@
 // The configuration file of one node process, as packages/node reads it.
-import { ignoreInGit, writeJsonAtomic } from "@kvorum/runtime/files";
+import { writeJsonAtomic } from "@kvorum/runtime/files";
+import { ignoreFileInGit } from "@kvorum/storage";
 import { type ClusterRecord, type DatacenterRecord, grpcAddressOf, httpUrlOf } from "../live/cluster-record.ts";
 import { pathsOf } from "./datacenter-paths.ts";
 
@@ -11,7 +12,7 @@ export async function writeNodeConfig(
 ): Promise<void> {
   const paths = pathsOf(record, node.datacenter);
   const regionPort = record.regionPorts[node.region];
-  await ignoreInGit(paths.config);
+  ignoreFileInGit(paths.config);
   await writeJsonAtomic(paths.config, {
     cluster: record.id,
     datacenter: node.datacenter,

@@ -6,7 +6,8 @@ import { createHash, randomBytes, randomInt } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { decodeText, KvorumError } from "@kvorum/base";
-import { ignoreInGit, writeJsonAtomic } from "@kvorum/runtime/files";
+import { writeJsonAtomic } from "@kvorum/runtime/files";
+import { ignoreFileInGit } from "@kvorum/storage";
 import { z } from "zod";
 import { ACCESS_TOKEN_BYTES, SAMPLE_GRPC_PORT, SAMPLE_HTTP_PORT } from "../limits.ts";
 import type { ClusterRecord } from "../live/cluster-record.ts";
@@ -86,7 +87,7 @@ export class ProjectAddress implements Disposable {
     const httpPorts = [...Object.values(record.regionPorts), ...record.datacenters.map(({ httpPort }) => httpPort)];
     if (record.accessToken === accessToken && (kept.grpcPorts[0] ?? grpcPorts[0]) === grpcPorts[0]) {
       await excludeFromGit(dirname(this.file));
-      await ignoreInGit(this.file);
+      ignoreFileInGit(this.file);
       await writeJsonAtomic(this.file, {
         accessToken,
         grpcPorts: [...kept.grpcPorts, ...grpcPorts.slice(kept.grpcPorts.length)],

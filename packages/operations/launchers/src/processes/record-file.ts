@@ -4,8 +4,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { codeOf, KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
-import { ignoreInGit, writeJsonAtomic } from "@kvorum/runtime/files";
-import { CLUSTER_RECORD_FILE } from "@kvorum/storage";
+import { writeJsonAtomic } from "@kvorum/runtime/files";
+import { CLUSTER_RECORD_FILE, ignoreFileInGit } from "@kvorum/storage";
 import { createTopology } from "@kvorum/wan";
 import { z } from "zod";
 import type { ClusterRecord } from "../live/cluster-record.ts";
@@ -70,6 +70,6 @@ export async function writeClusterRecord({
   ...document
 }: ClusterRecord): Promise<void> {
   const file = join(directory, CLUSTER_RECORD_FILE);
-  await ignoreInGit(file);
+  ignoreFileInGit(file);
   await writeJsonAtomic(file, document);
 }

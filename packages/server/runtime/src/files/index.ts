@@ -2,7 +2,6 @@ export { AtomicFile, OWNER_ONLY_MODE, READABLE_MODE, writeFileAtomic, writeJsonA
 export { provideBuildTool } from "./build-tool.ts";
 export { assertBackup, assertReplaceable, assertText, FILE_BEGINNING_BYTES, isGzip } from "./file-kind.ts";
 export { findStats } from "./find-stats.ts";
-export { ignoreInGit } from "./ignore-in-git.ts";
 export { IS_CLONE, KVORUM_DIRECTORY } from "./kvorum-directory.ts";
 export { requireOutputDirectory } from "./output-directory.ts";
 export {
