@@ -106,14 +106,15 @@ export class Demand {
 function writesOf(workload: Workload, name: string | undefined, primaryRegion: string): KvWorkload {
   const { clients, phases, ratePerSecond, ramp, rampRepeatsEvery, arrivals } = workload;
   const isWatch = workload.kind === "watch";
+  const clientRegion = isWatch ? (workload.writerRegion ?? primaryRegion) : workload.clientRegion;
   const writes = kvKind.schema.parse({
-    clientRegion: isWatch ? (workload.writerRegion ?? primaryRegion) : workload.clientRegion,
+    clientRegion,
     ratePerSecond: 1,
     mix: { write: 100 },
     keys: { prefix: name, count: isWatch ? workload.keys : 1 },
     valueSizeBytes: 1,
   });
-  return { ...writes, clients, phases, ratePerSecond, ramp, rampRepeatsEvery, arrivals };
+  return { ...writes, clientRegion, clients, phases, ratePerSecond, ramp, rampRepeatsEvery, arrivals };
 }
 
 function deliveryOf(workload: Workload, position: number, phases: RunPlan["phases"]): Delivery | null {

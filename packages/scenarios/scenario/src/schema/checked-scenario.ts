@@ -1,5 +1,6 @@
 // Shared by the validators of a scenario: name lookup and error reporting.
 import type { RunPlan } from "../run-plan.ts";
+import type { WrittenWorkload } from "../workload/workload-schema.ts";
 import type { ScenarioFields } from "./scenario-fields.ts";
 
 /** Reports a problem at a path relative to the validated part. */
@@ -14,7 +15,7 @@ export interface CheckedScenario {
 }
 
 /** The workloads' names, explicit or default. */
-export function workloadNamesOf(scenario: Pick<ScenarioFields, "workloads">): readonly string[] {
+export function workloadNamesOf(scenario: { readonly workloads: readonly WrittenWorkload[] }): readonly string[] {
   return scenario.workloads.map(({ name, kind }, i) => name ?? `${kind}-${i + 1}`);
 }
 

@@ -1,7 +1,6 @@
 // Cross-field validation of a scenario. Each problem is reported at its field.
 import { formatDuration } from "@kvorum/base";
-import type { z } from "zod";
-import { DURATION_MS_MAX, RAMP_REPEATED_POINTS_MAX, RATE_PER_SECOND_MAX } from "../limits.ts";
+import { DURATION_MS_MAX, RAMP_REPEATED_POINTS_MAX, RATE_PER_SECOND_MAX, WORKLOADS_MAX } from "../limits.ts";
 import { planRun } from "../run-plan.ts";
 import { expectedArrivals } from "../workload/arrivals.ts";
 import { pointsOf } from "../workload/load-schema.ts";
@@ -13,9 +12,7 @@ import type { ScenarioFields } from "./scenario-fields.ts";
 import { checkTimeline } from "./timeline-checks.ts";
 import { checkWriteRates } from "./volume.ts";
 
-export function checkScenario(scenario: ScenarioFields, context: z.RefinementCtx, isPlayed: boolean): void {
-  const reportProblem: ReportProblem = (path, message) =>
-    context.addIssue({ code: "custom", path: [...path], message });
+export function checkScenario(scenario: ScenarioFields, reportProblem: ReportProblem, isPlayed: boolean): void {
   const checked = { scenario, plan: planRun({ phases: phasesOf(scenario) }), isPlayed };
   checkLength(checked, reportProblem);
   checkPhases(checked, reportProblem);
@@ -64,6 +61,12 @@ function checkWork({ scenario, isPlayed }: CheckedScenario, reportProblem: Repor
   const { workloads, probes } = scenario;
   if (!isPlayed && workloads.length === 0 && probes.timeToVisible === undefined && probes.availability === undefined) {
     reportProblem(["workloads"], "a scenario needs workloads or probes");
+  }
+  if (workloads.length > WORKLOADS_MAX) {
+    reportProblem(
+      ["workloads"],
+      `at most ${WORKLOADS_MAX} of them, counted once per region; found ${workloads.length}`,
+    );
   }
   if (scenario.importMetaMain !== undefined && scenario.application === undefined) {
     reportProblem(["importMetaMain"], "it applies to a script's `application`, found none");

@@ -117,7 +117,9 @@ function problemsOf(
 
 function clientRegionsIn({ workloads, probes, expectations }: Scenario): readonly Named[] {
   return [
-    ...workloads.flatMap((workload, i) => under(["workloads", i], regionsOfWorkload(workload))),
+    ...workloads.flatMap((workload, i) =>
+      under(["workloads", workload.writtenIndex ?? i], regionsOfWorkload(workload)),
+    ),
     ...named(probes.timeToVisible?.writerRegion, "probes", "timeToVisible", "writerRegion"),
     ...named(probes.availability?.clientRegion, "probes", "availability", "clientRegion"),
     ...expectations.flatMap((expectation, i) => under(["expectations", i], regionsOfExpectation(expectation))),

@@ -1,7 +1,7 @@
 // The fields common to all workloads: their clients, region, active phases, and a constant or ramped rate.
 import { mustExist } from "@kvorum/base";
 import { z } from "zod";
-import { durationText, nameText, positiveDurationText, regionText } from "../common-schema.ts";
+import { durationText, nameText, positiveDurationText } from "../common-schema.ts";
 import { CLIENTS_PER_WORKLOAD_MAX, RAMP_POINTS_MAX, RATE_PER_SECOND_MAX } from "../limits.ts";
 import { findTimestamp } from "./timestamp.ts";
 
@@ -78,9 +78,23 @@ export function pointsOf(ramp: readonly RampPoint[] | RampFile = []): readonly R
   return "file" in ramp ? mustExist(ramp.read ?? undefined, `the points of ${ramp.file}`).points : ramp;
 }
 
+/** A workload as the runner takes it. One that lists several regions has become one per region. */
+export type InOneRegion<Workload> = Workload & { readonly clientRegion: string };
+
 export const loadFields = {
   name: nameText.optional().describe("for expectations and the report; default: its kind and number"),
-  clientRegion: regionText.describe("a region of the link matrix; it need not have a datacenter"),
+  clientRegion: z
+    .union([
+      z.string(),
+      z
+        .array(z.string())
+        .min(1)
+        .readonly()
+        .refine((regions) => new Set(regions).size === regions.length, "a region is listed twice"),
+    ])
+    .describe(
+      "a region of the link matrix, which need not have a datacenter; a list runs the workload in each, at its full rate",
+    ),
   clients: z.int().min(1).max(CLIENTS_PER_WORKLOAD_MAX).default(1).describe("SDK clients that share the rate"),
   phases: z.array(nameText).min(1).readonly().optional().describe("the phases in which it runs; default: all"),
   ratePerSecond: z

@@ -13,6 +13,7 @@ import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import type { RecordedClient } from "../recording/client-history.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { LoadPhase } from "./arrivals.ts";
+import type { InOneRegion } from "./load-schema.ts";
 import type { ScriptApps } from "./script-apps.ts";
 
 /** An operation with a due time. Drivers add their own fields. */
@@ -69,11 +70,11 @@ export abstract class WorkloadDriver<
   readonly kind: string;
   /** The region that its clients are in, or start in. */
   readonly region: Region;
-  protected readonly workload: Workload;
+  protected readonly workload: InOneRegion<Workload>;
   protected readonly context: WorkloadContext;
 
   /** @param name the workload's name in expectations and in the report */
-  constructor(workload: Workload, name: string, context: WorkloadContext) {
+  constructor(workload: InOneRegion<Workload>, name: string, context: WorkloadContext) {
     this.name = name;
     this.kind = workload.kind;
     this.region = parseRegion(workload.clientRegion);
@@ -123,5 +124,4 @@ export abstract class WorkloadDriver<
 
 interface WorkloadSubject {
   readonly kind: string;
-  readonly clientRegion: string;
 }

@@ -1,6 +1,7 @@
 // The definition of a workload kind. Each has a file in kinds/, and workload-schema.ts lists them.
 import type { Prng } from "@kvorum/base";
 import type { z } from "zod";
+import type { InOneRegion } from "./load-schema.ts";
 import type { WorkloadContext, WorkloadDriver } from "./workload-driver.ts";
 
 /** Its methods are called only with workloads of this kind. */
@@ -14,11 +15,11 @@ export interface WorkloadKind<Workload> {
   /** The regions of its clients other than clientRegion, with the fields that name them. */
   otherRegions?(workload: Workload): readonly RegionField[];
   /** A human-readable description of what its clients do. */
-  describe(workload: Workload): string;
+  describe(workload: InOneRegion<Workload>): string;
   /** The fields of each workload of this kind that the simulator may add to a seed. Region and rate are drawn for it. */
   draw?(random: Prng, regions: readonly string[]): readonly Readonly<Record<string, unknown>>[];
   /** @param name the workload's name in expectations and in the report */
-  createDriver(workload: Workload, name: string, context: WorkloadContext): WorkloadDriver;
+  createDriver(workload: InOneRegion<Workload>, name: string, context: WorkloadContext): WorkloadDriver;
 }
 
 export interface RegionField {

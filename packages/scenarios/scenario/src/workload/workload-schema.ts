@@ -10,10 +10,11 @@ import { queueKind } from "./kinds/queue.ts";
 import { registerKind } from "./kinds/register.ts";
 import { travellerKind } from "./kinds/traveller.ts";
 import { watchKind } from "./kinds/watch.ts";
+import type { InOneRegion } from "./load-schema.ts";
 import type { WorkloadKind } from "./workload-kind.ts";
 
 /** One group of clients: where they are, what they do, how often, on which keys, with which values. */
-export const workloadSchema = z.discriminatedUnion("kind", [
+export const writtenWorkloadSchema = z.discriminatedUnion("kind", [
   kvKind.schema,
   bankKind.schema,
   counterKind.schema,
@@ -26,10 +27,21 @@ export const workloadSchema = z.discriminatedUnion("kind", [
   functionKind.schema,
 ]);
 
-/** One workload with every default filled in. */
-export type Workload = z.output<typeof workloadSchema>;
+export type WrittenWorkload = z.output<typeof writtenWorkloadSchema>;
 
-export const WORKLOAD_KINDS: Readonly<Record<Workload["kind"], WorkloadKind<Workload>>> = {
+/** One workload with every default filled in. */
+export type Workload = InOneRegion<WrittenWorkload> & {
+  /** Its position in the file. Set if a workload of that file lists several regions. */
+  readonly writtenIndex?: number;
+};
+
+/** For a workload outside a scenario. */
+export const workloadSchema = writtenWorkloadSchema.refine(
+  (workload): workload is Workload => typeof workload.clientRegion === "string",
+  "expected one clientRegion",
+);
+
+export const WORKLOAD_KINDS: Readonly<Record<Workload["kind"], WorkloadKind<WrittenWorkload>>> = {
   kv: kvKind,
   bank: bankKind,
   counter: counterKind,

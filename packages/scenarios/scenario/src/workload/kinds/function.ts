@@ -16,9 +16,9 @@ export type WorkloadFunction<App = unknown> = (kv: ClusterKv, operation: Workloa
 
 /** The context of one run of a workload's function. */
 export interface WorkloadOperation<App = unknown> extends ScriptApps<App> {
-  /** The workload's `clientRegion`. */
+  /** The workload's `clientRegion`, or one of its list. */
   readonly region: string;
-  /** Counts the operations of this workload from 0, including those of the warm-up. */
+  /** Counts the operations of this workload in this region from 0, including those of the warm-up. */
   readonly number: number;
   /** The workload's random stream, which the seed decides, also on a real cluster. */
   readonly random: Prng;

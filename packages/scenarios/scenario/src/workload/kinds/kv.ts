@@ -20,7 +20,7 @@ import { consistencyOf, type Level, levelSchema, maxStalenessSchema } from "../c
 import { createKeyChooser } from "../key-chooser.ts";
 import { KeyRing } from "../key-ring.ts";
 import { keysFrom, keysSchema, problemsOfKeys } from "../keys-schema.ts";
-import { loadFields, ONE_RATE } from "../load-schema.ts";
+import { type InOneRegion, loadFields, ONE_RATE } from "../load-schema.ts";
 import { type ClientOperation, planOperations } from "../plan-operations.ts";
 import { recordOperation } from "../record-operation.ts";
 import { sizesFrom, valueSizeSchema } from "../value-sizes.ts";
@@ -70,7 +70,7 @@ const kvSchema = z
   }))
   .readonly();
 
-export type KvWorkload = z.output<typeof kvSchema>;
+export type KvWorkload = InOneRegion<z.output<typeof kvSchema>>;
 
 const TEXT_ENCODER = new TextEncoder();
 const COUNTS = ["writes", "deletes", "transactions", "reads", "pages", "retries"] as const;
@@ -92,7 +92,7 @@ export const kvKind = {
     return `${what}; ${formatCount(keys.count, "key")} under ${keys.prefix}, ${keys.distribution}`;
   },
   createDriver: (workload, name, context) => new KvDriver(workload, name, context),
-} satisfies WorkloadKind<KvWorkload>;
+} satisfies WorkloadKind<z.output<typeof kvSchema>>;
 
 class KvDriver extends WorkloadDriver<KvOperation, KvWorkload> {
   readonly checks: readonly Check[] = [];
