@@ -2,7 +2,8 @@
 import { hexToBytes } from "@kvorum/base";
 import { decodeLeadingParts, type Key, type KeyPart } from "@kvorum/keyspace";
 import { commonKeyParts, keyPartText } from "@kvorum/measurements";
-import type { CallEvent } from "./events.ts";
+import type { ReadSource } from "./advice.ts";
+import type { CallEvent, ReadEvent, WriteEvent } from "./events.ts";
 import { KEY_PATTERNS_MAX, KEY_TEXT_LENGTH_MAX } from "./limits.ts";
 
 /** Numbers, UUIDs, ULIDs, hashes and e-mail addresses; not `v2` or `oauth2`. */
@@ -26,7 +27,7 @@ export class KeyPatterns {
   readonly #bySite = new Map<string, Pattern>();
 
   /** Learns from the key, and returns the pattern of its call site so far. */
-  learn({ frames, method }: CallEvent, key: Key): Pattern {
+  learn({ frames, method }: Pick<CallEvent, "frames" | "method">, key: Key): Pattern {
     const own = key.map((part) => (typeof part === "string" && !IDENTIFIER.test(part) ? part : null));
     const site = `${frames[0]} ${method} ${key.length} ${own[0]}`;
     const known = this.#bySite.get(site);
@@ -39,7 +40,7 @@ export class KeyPatterns {
 }
 
 /** The first key of a call, or the prefix of its range; null when it has neither. */
-export function findKey(event: CallEvent): Key | null {
+export function findKey(event: Pick<WriteEvent, "kind" | "keys"> | Pick<ReadEvent, "kind" | "requested">): Key | null {
   const all = Number.POSITIVE_INFINITY;
   if (event.kind === "write") {
     return event.keys[0] === undefined ? null : decodeLeadingParts(hexToBytes(event.keys[0]), all);
@@ -60,11 +61,21 @@ interface PatternedKey {
   readonly pattern: Pattern;
 }
 
+interface PatternedCall extends Pick<CallEvent, "frames"> {
+  readonly key: Key | null;
+  readonly pattern: Pattern;
+}
+
 /**
  * A path segment is an identifier if it looks like one, names a record, or equals a part of a key that varies.
- * @param readCode returns the source files of the request's calls
+ * @param name such as `GET /notes/7`
  */
-export function routeOf(name: string, allKeys: readonly PatternedKey[], readCode: () => string): string {
+export function routeOf(name: string, calls: readonly PatternedCall[] = [], readSource: ReadSource = () => []): string {
+  const allKeys = calls.flatMap(({ key, pattern }) => (key === null ? [] : { key, pattern }));
+  const readCode = (): string => {
+    const files = new Set(calls.flatMap(({ frames }) => frames.map(fileOfFrame)));
+    return [...files].flatMap((file) => readSource(file)).join("\n");
+  };
   let previous = "";
   return name.replace(/(?<=\/)[^/]+/g, (segment, at: number) => {
     const text = decodeSegment(segment);
@@ -86,6 +97,10 @@ export function routeOf(name: string, allKeys: readonly PatternedKey[], readCode
     previous = IDENTIFIER.test(text) || (keys.length > 0 && !isFixed()) ? ":id" : segment;
     return previous;
   });
+}
+
+export function fileOfFrame(frame: string): string {
+  return frame.replace(/:\d+$/, "");
 }
 
 /** kvdex encodes the values of an index as JSON bytes. */

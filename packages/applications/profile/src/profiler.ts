@@ -76,7 +76,7 @@ export class Profiler implements ProfileSource {
 
   /** For an HTTP request that is not in the profile, because it made no call before its response. */
   routeOfPath(name: string): string {
-    return routeOf(name, [], () => "");
+    return routeOf(name);
   }
 
   subscribe(listener: (request: ProfiledRequest) => void): () => void {
@@ -138,12 +138,8 @@ export class Profiler implements ProfileSource {
       };
     });
     const { readSource = () => [] } = this.#options;
-    const readCode = (): string => {
-      const files = new Set(calls.flatMap(({ frames }) => frames.map((frame) => frame.replace(/:\d+$/, ""))));
-      return [...files].flatMap((file) => readSource(file)).join("\n");
-    };
-    const keys = patterned.flatMap(({ key, pattern }) => (key === null ? [] : { key, pattern }));
-    const own = kind === "http" || kind === "websocket" ? routeOf(event.name, keys, readCode) : event.name;
+    const keys = patterned.map(({ event: { frames }, key, pattern }) => ({ frames, key, pattern }));
+    const own = kind === "http" || kind === "websocket" ? routeOf(event.name, keys, readSource) : event.name;
     const route = this.#totalsByRoute.has(own) || this.#totalsByRoute.size < ROUTES_MAX ? own : `(other ${kind})`;
     const withEvents = calls.flatMap((call, i) => (keyed[i] ? { ...call, event: keyed[i].event } : []));
     // Unattributed calls may belong to several requests, so their order means nothing.

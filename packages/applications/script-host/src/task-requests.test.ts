@@ -37,7 +37,7 @@ async function answer(sent: SentRequest | undefined, result: string): Promise<vo
   const body = result === "cut" ? new ReadableStream({ pull: (stream) => stream.error(new Error("cut")) }) : "text";
   const cause = result === "assert" ? { ...FAILURE, isAssertion: true } : undefined;
   await new Promise<void>((resolve) =>
-    sent?.receive(new Response(body, { status: Number(result) || 200 }), cause, resolve),
+    sent?.receive(new Response(body, { status: Number(result) || 200 }), cause, () => resolve()),
   );
 }
 

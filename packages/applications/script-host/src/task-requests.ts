@@ -35,7 +35,11 @@ export interface SentRequest {
    * @param onEnd called when the body has ended, has broken or was cancelled
    * @returns the body for the client
    */
-  receive(response: Response, cause: DescribedException | undefined, onEnd: () => void): ReadableStream | null;
+  receive(
+    response: Response,
+    cause: DescribedException | undefined,
+    onEnd: (isBroken: boolean) => void,
+  ): ReadableStream | null;
 }
 
 /** From the first attempt of a request to the result of its last one, in the order of `TaskRequests.nextEvent`. */
@@ -63,7 +67,7 @@ interface RetriedFailure {
 /** RFC 9110 §9.2.1. A request with any other method is a write. */
 const SAFE_METHODS: readonly string[] = ["GET", "HEAD", "OPTIONS"];
 const CLIENT_ERROR_STATUS_MIN = 400;
-const SERVER_ERROR_STATUS_MIN = 500;
+export const SERVER_ERROR_STATUS_MIN = 500;
 
 export class TaskRequests {
   /** Of the final responses, in the order of their arrival. */
@@ -182,7 +186,7 @@ export class TaskRequests {
             }
           }
           end(broken && { ...broken, text: `the body of ${name} broke: ${broken.text}` });
-          onEnd();
+          onEnd(broken !== null);
         });
       },
     };
@@ -293,7 +297,7 @@ function isUnread({ body, bodyUsed }: Response): boolean {
   return body instanceof ReadableStream && !body.locked && !bodyUsed;
 }
 
-function isEventStream({ headers }: Response): boolean {
+export function isEventStream({ headers }: Response): boolean {
   return headers.get("content-type")?.startsWith("text/event-stream") === true;
 }
 

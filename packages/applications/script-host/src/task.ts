@@ -1,7 +1,9 @@
 // A task is a script's code that runs for one purpose: its play, one operation of a function workload, or one measurement.
 // Whatever that code starts, also asynchronously, belongs to the task.
 import type { ErrorCode, Region } from "@kvorum/base";
+import type { Operation } from "@kvorum/kv";
 import type { OperationKind } from "@kvorum/measurements";
+import type { KvCall } from "@kvorum/sdk";
 import type { DescribedException } from "./describe-exception.ts";
 import type { TaskRequests } from "./task-requests.ts";
 
@@ -13,10 +15,20 @@ export interface Task {
   readonly calls: CallSink;
   /** Absent for background code, whose requests count with the play's. */
   readonly requests?: TaskRequests;
+  /** Absent if its requests count for no route. @param name such as `GET /notes/7` */
+  readonly measureRequest?: (name: string, copy: { readonly region: string }) => RequestMeter;
   /** Keeps its latency out of the results, since it includes a real wait. @returns whether it was being measured */
   readonly discard?: (wait: RealWait) => boolean;
   /** It is the top of an application's modules, and what that starts. */
   readonly isApplication?: boolean;
+}
+
+/** Measures one request of app.fetch. A redirect that is followed is another request, as it is for the server. */
+export interface RequestMeter {
+  callStarted(operation: Extract<Operation, { readonly kind: "read" | "commit" }>, call: KvCall): void;
+  callEnded(call: Call): void;
+  /** The first result counts, and no call after it. */
+  end(outcome: "succeeded" | "failed"): void;
 }
 
 /** A wait for something that virtual time does not know, such as a socket. */

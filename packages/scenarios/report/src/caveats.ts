@@ -1,7 +1,6 @@
 // Finds and marks the percentiles that do not describe the cluster's latency.
 
 import type { Distribution } from "@kvorum/measurements";
-import type { FunctionMetrics } from "./function-schema.ts";
 import { PERCENTILE_SAMPLES_MIN, SCHEDULING_DOMINANT_SHARE } from "./limits.ts";
 import { type Metric, metricOf } from "./metric-of.ts";
 import { PERCENTILES, type Percentile } from "./metrics.ts";
@@ -37,17 +36,6 @@ export function withCaveats<Row extends RegionMetrics>(row: Row, scheduling: Sch
   return { ...row, caveats: caveatsOf(metrics, scheduling) };
 }
 
-export function caveatsOfFunction(
-  { functionMs, failed, unmeasured }: Omit<FunctionMetrics, "caveats">,
-  scheduling: Scheduling | null,
-): FunctionMetrics["caveats"] {
-  const count = functionMs.count + failed;
-  return caveatsOf(
-    [{ name: "functionMs", distribution: functionMs, count, failed, bounds: unmeasured?.bounds }],
-    scheduling,
-  );
-}
-
 /** What scheduling is estimated to add to a percentile of a duration, in ms. One that waits for no flush involves a single node. */
 export function addedMsOf(
   { addedMs }: Scheduling,
@@ -73,7 +61,7 @@ export function legendOf(results: readonly (Result | undefined)[]): string {
     .join("; ");
 }
 
-function caveatsOf(
+export function caveatsOf(
   metrics: readonly Samples[],
   scheduling: Scheduling | null,
 ): Readonly<Record<string, readonly Caveat[]>> {

@@ -17,6 +17,7 @@ import {
 } from "./metrics.ts";
 import { REGION_METRICS } from "./region-metrics.ts";
 import type { Result } from "./results.ts";
+import { ROUTE_COUNTS } from "./route-metrics.ts";
 import { type Format, formatRange } from "./uncertainty.ts";
 
 export const NOT_MEASURED = "–";
@@ -35,9 +36,10 @@ const TABLES = [
   OUTAGE_METRICS,
   RECOVERY_METRICS,
   REGION_COUNTS,
+  ROUTE_COUNTS,
   RUN_METRICS,
 ];
-const DISTRIBUTIONS = [...REGION_METRICS.map(({ name }) => name), "functionMs"];
+const DISTRIBUTIONS = [...REGION_METRICS.map(({ name }) => name), "functionMs", "routeMs"];
 const UNITS: ReadonlyMap<string, Unit> = new Map([
   ...TABLES.flatMap((table) => Object.entries(table).map(([name, { unit }]) => [name, unit] as const)),
   ...DISTRIBUTIONS.flatMap((name) => PERCENTILES.map((percentile) => [`${name}.${percentile}`, "ms"] as const)),

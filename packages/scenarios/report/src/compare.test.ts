@@ -23,6 +23,23 @@ test("compareReports: a report does not differ from itself", () => {
   ]);
 });
 
+test("compareReports: routes are no difference if one report is from before they were measured", () => {
+  const { region, writeMs: routeMs } = VIRGINIA;
+  const route = {
+    name: "GET /",
+    region,
+    routeMs,
+    failed: 0,
+    roundTrips: null,
+    weakestRead: null,
+    caveats: {},
+    cdf: [],
+  };
+  const withRoutes = { ...SAMPLE_REPORT, routes: [route] };
+  expect(compareReports(SAMPLE_REPORT, withRoutes).isDifferent).toBe(false);
+  expect(compareReports(withRoutes, { ...withRoutes, routes: [{ ...route, name: "GET /a" }] }).isDifferent).toBe(true);
+});
+
 /** Writes of Virginia, drawn from an exponential distribution with a floor. */
 function reportWith(samples: { readonly seed: number; readonly count: number; readonly meanMs: number }): Report {
   const random = createPrng(samples.seed);

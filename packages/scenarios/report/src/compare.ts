@@ -21,6 +21,7 @@ import { distributionOf, isMeasured, REGION_METRICS } from "./region-metrics.ts"
 import type { RegionRow } from "./region-schema.ts";
 import { type Check, outcomeOf, type Report, runVerdictOf, type Verdict } from "./report.ts";
 import { findResult, type Result } from "./results.ts";
+import type { RouteRow } from "./route-schema.ts";
 import { type TwoSampleDistance, twoSampleDistance } from "./two-sample-distance.ts";
 import { scaled, withMargin } from "./uncertainty.ts";
 
@@ -97,7 +98,13 @@ const NO_FAULT = "no fault";
 
 export function compareReports(a: Report, b: Report): Comparison {
   const sides = regionPairs(a, b).map(([rowA, rowB]): Sides => [sideOf(a, rowA), sideOf(b, rowB)]);
-  const figures = sides.flatMap((pair) => [...functionComparisons(pair), ...metricComparisons(pair)]);
+  // An earlier release measured no routes, which is no difference between the runs.
+  const hasRoutes = a.routes !== undefined && b.routes !== undefined;
+  const figures = sides.flatMap((pair) => [
+    ...(hasRoutes ? routeComparisons(pair) : []),
+    ...functionComparisons(pair),
+    ...metricComparisons(pair),
+  ]);
   const shares = sides
     .flatMap(shareComparisons)
     .filter(({ share }) => share !== "failed operations" || unitOf(a) === unitOf(b));
@@ -120,6 +127,7 @@ export function compareReports(a: Report, b: Report): Comparison {
 interface Side {
   readonly row: RegionRow;
   readonly functions: readonly FunctionRow[];
+  readonly routes: readonly RouteRow[];
   readonly find: (name: string, subject?: string) => Result | undefined;
   /** The effective number of independent samples. */
   readonly independentOf: (count: number) => number;
@@ -132,6 +140,7 @@ function sideOf(report: Report, row: RegionRow): Side {
   return {
     row,
     functions: (report.functions ?? []).filter(({ region }) => region === row.region),
+    routes: (report.routes ?? []).filter(({ region }) => region === row.region),
     find: (name, subject = "") => findResult(report, name, { region: row.region, subject }),
     independentOf: (count) => Math.min(count, countMax),
   };
@@ -226,6 +235,16 @@ function functionComparisons([a, b]: Sides): readonly MetricComparison[] {
       };
     };
     return compareSamples({ region: a.row.region, figure: `${name} functionMs` }, samplesOf(a), samplesOf(b));
+  });
+}
+
+function routeComparisons([a, b]: Sides): readonly MetricComparison[] {
+  return [...new Set([...a.routes, ...b.routes].map(({ name }) => name))].flatMap((name) => {
+    const samplesOf = ({ routes, find, independentOf }: Side): Samples => {
+      const { routeMs: distribution = null, cdf = [] } = routes.find((it) => it.name === name) ?? {};
+      return { distribution, cdf, isEstimated: false, find: (it) => find(`routeMs.${it}`, name), independentOf };
+    };
+    return compareSamples({ region: a.row.region, figure: `${name} routeMs` }, samplesOf(a), samplesOf(b));
   });
 }
 

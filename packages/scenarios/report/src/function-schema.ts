@@ -4,7 +4,7 @@ import { cdfSchema, countOf, distributionSchema, ms } from "./distribution-schem
 import { caveatsSchema } from "./region-schema.ts";
 import { rangesSchema } from "./uncertainty.ts";
 
-const metricFields = {
+export const metricFields = {
   name: z.string(),
   region: z.string(),
   /** From the scheduled start until the function has returned. Its percentiles include the failed operations, and its `count` does not. */

@@ -1,6 +1,6 @@
 export { answerOf, paragraphText } from "./answer.ts";
 export type { Bounds } from "./bounds.ts";
-export { addedMsOf, caveatsOfFunction, withCaveats } from "./caveats.ts";
+export { addedMsOf, caveatsOf, withCaveats } from "./caveats.ts";
 export { formatOf, percentText } from "./cells.ts";
 export { checkTitle } from "./check-title.ts";
 export { type Comparison, compareReports } from "./compare.ts";
@@ -64,7 +64,9 @@ export {
 } from "./report.ts";
 export type { ReportPaths } from "./report-paths.ts";
 export { formatReportTable, formatVerdict, type ReportTableOptions } from "./report-table.ts";
-export { findResult, functionRowsOf, type Result, regionSummaryOf } from "./results.ts";
+export { findResult, functionRowsOf, type Result, regionSummaryOf, routeSummaryOf } from "./results.ts";
+export { ROUTE_COUNTS } from "./route-metrics.ts";
+export { READ_LEVELS, type RouteMetrics, type RouteRow } from "./route-schema.ts";
 export type { ClientPoint, ExposurePoint, ReplicaPoint, Series } from "./series-schema.ts";
 export { formatTimeAbove, type TimeAboveRow, timeAboveSubject } from "./time-above.ts";
 export type {

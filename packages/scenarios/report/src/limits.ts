@@ -50,3 +50,7 @@ export const COMPARED_SAMPLES_MIN = 6;
 
 /** The targets of a function's redirects that its line names. report.json has more. */
 export const REDIRECTS_SHOWN_MAX = 3;
+/** The routes that fit on the first screen. The details and the page have all. */
+export const ROUTES_SHOWN_MAX = 12;
+/** Of a route's name in a table, in characters. A longer one would leave no space for a region's column. */
+export const ROUTE_NAME_LENGTH_MAX = 60;

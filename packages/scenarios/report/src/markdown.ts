@@ -7,6 +7,7 @@ import { checkTitle } from "./check-title.ts";
 import { exceptionLines, functionsTable, statusLines } from "./functions.ts";
 import { mediansTable, percentilesTable, regionKey, roundTripsNote } from "./medians.ts";
 import { type Check, isReportOk, outcomeOf, type Report, runVerdictOf, type Verdict } from "./report.ts";
+import { routesTable } from "./routes-table.ts";
 import { detailsOf, failuresLine, regionSentence, schedulingLine, troublesOf, verdictOf } from "./summary.ts";
 
 /** Ends with a line break. */
@@ -14,6 +15,7 @@ export function renderMarkdown(report: Report): string {
   const checksThat = (outcome: Verdict): readonly string[] =>
     report.checks.filter((check) => outcomeOf(check) === outcome).map(checkLine);
   const passedMark = failuresLine(report) === "" && runVerdictOf(report) === "passed" ? "✅" : "⚠️";
+  const routes = routesTable(report, { isComplete: true });
   const functions = functionsTable(report);
   const sections = [
     `## ${isReportOk(report) ? passedMark : "❌"} ${escapeText(report.title)}: ${verdictOf(report)}`,
@@ -23,6 +25,7 @@ export function renderMarkdown(report: Report): string {
       return `${bold === "" ? "" : `**${escapeText(bold)}**`} ${escapeText(detail)}`.trim();
     }),
     report.aborted ? "The run was stopped early; its results are partial." : "",
+    ...(routes === null ? [] : [table(routes.head, routes.rows, routes.labels), escapeText(routes.note)]),
     functions === null ? "" : table(functions.head, functions.rows, functions.labels),
     ...statusLines(report).map(escapeText),
     list("Exceptions", exceptionLines(report)),

@@ -12,6 +12,7 @@ import {
   RUN_METRICS,
 } from "./metrics.ts";
 import { REGION_METRICS } from "./region-metrics.ts";
+import { ROUTE_COUNTS } from "./route-metrics.ts";
 
 export type Metric = MetricTraits & Pick<MetricRow<never, unknown>, "unit" | "size">;
 
@@ -26,6 +27,7 @@ interface Named {
 /** Metrics that need a parameter to be read, and so are in no table. */
 const WITH_PARAMETERS: Readonly<Record<string, Metric>> = {
   functionMs: { ...LATENCY, unit: "ms", measuredBy: "functions" },
+  routeMs: { ...LATENCY, unit: "ms", measuredBy: "functions" },
   "function.statusPercent": { ...FUNCTION_COUNT, unit: "percent" },
   "operations.errors": { ...CLIENT_COUNT, unit: "number" },
   visibleShare: { ...RUN_COUNT, unit: "number", measuredBy: "probe", followsDelay: true, whenSlower: "shrinks" },
@@ -37,6 +39,7 @@ const BY_NAME = new Map<string, Metric>([
   ...[
     REGION_COUNTS,
     FUNCTION_COUNTS,
+    ROUTE_COUNTS,
     EXPOSURE_METRICS,
     RECOVERY_METRICS,
     LINK_METRICS,

@@ -8,6 +8,7 @@ import { builtInTopicOf, checkTitle } from "./check-title.ts";
 import { exceptionLines, functionsTable, statusLines } from "./functions.ts";
 import { mediansTable, percentilesTable, regionKey, roundTripsNote } from "./medians.ts";
 import { outcomeOf, type Report } from "./report.ts";
+import { routesTable } from "./routes-table.ts";
 import { detailsOf, regionSentence, schedulingLine, troublesOf, verdictOf } from "./summary.ts";
 import { type Column, layOutTable } from "./table.ts";
 
@@ -56,6 +57,7 @@ export function formatReportTable(report: Report, { color, width, details }: Rep
       ...painted("bold", [headline]),
       ...wrap(detail, look.columns),
     ]),
+    routeLines(report, details, look),
     functionLines(report, details, look),
     [
       ...tableLines(head, cells, rows[0]?.labels.length ?? 1, look),
@@ -81,6 +83,16 @@ export function formatVerdict(report: Report, options: Pick<ReportTableOptions, 
 
 function paintFor({ color }: Pick<ReportTableOptions, "color">): Paint {
   return (style, text) => (color ? styleText(style, text, { validateStream: false }) : text);
+}
+
+function routeLines(report: Report, details: boolean, look: Look): readonly string[] {
+  const table = routesTable(report, { isComplete: details });
+  return table === null
+    ? []
+    : [
+        ...tableLines(table.head, table.rows, table.labels, look),
+        ...wrap(table.note, look.columns).map((line) => look.paint("dim", line)),
+      ];
 }
 
 function functionLines(report: Report, details: boolean, look: Look): readonly string[] {

@@ -12,6 +12,7 @@ import {
   waitingMessagesSchema,
 } from "./function-schema.ts";
 import { readsServedSchema, regionMetricsSchema, regionSchema, servingReplicaSchema } from "./region-schema.ts";
+import { routeMetricsSchema, routeSchema } from "./route-schema.ts";
 import { seriesSchema } from "./series-schema.ts";
 import { timeAboveSchema } from "./time-above.ts";
 import {
@@ -232,6 +233,7 @@ const phaseSchema = z
     links: z.array(linkTrafficSchema.readonly()).readonly().optional(),
     ...regionLinksField,
     functions: z.array(functionMetricsSchema).readonly().optional(),
+    routes: z.array(routeMetricsSchema).readonly().optional(),
   })
   .readonly();
 export type PhaseRow = z.output<typeof phaseSchema>;
@@ -325,6 +327,8 @@ export const reportSchema = z
     workloads: z.array(workloadRowSchema).readonly(),
     /** Absent without function workloads. */
     functions: z.array(functionSchema).readonly().optional(),
+    /** The requests that functions sent with app.fetch. Absent if there were none, and from the reports of earlier releases. */
+    routes: z.array(routeSchema).readonly().optional(),
     /** The queue handlers and cron jobs of a script, over the whole run. Absent if none ran. */
     jobs: z.array(functionSchema).readonly().optional(),
     /** Each is also among the `warnings`. Absent if there are none. */
@@ -375,6 +379,7 @@ export type Measured = Pick<
   | "failovers"
   | "workloads"
   | "functions"
+  | "routes"
   | "jobs"
   | "otherOperations"
   | "series"

@@ -21,14 +21,16 @@ import {
 import { distributionOf, REGION_METRICS, sampleCountOf } from "./region-metrics.ts";
 import type { Caveat, RegionMetrics } from "./region-schema.ts";
 import type { Measured, PhaseRow } from "./report.ts";
+import { ROUTE_COUNTS } from "./route-metrics.ts";
+import type { RouteMetrics } from "./route-schema.ts";
 import { timeAboveSubject } from "./time-above.ts";
-import { exactly, rangeOf } from "./uncertainty.ts";
+import { exactly, largest, rangeOf } from "./uncertainty.ts";
 
 /** What a result covers. An empty field means all regions, phases or subjects. */
 export interface ResultScope {
   readonly region: string;
   readonly phase: string;
-  /** A fault's name, an error code, `FROM → TO` of a link, `WORKLOAD COUNT`, a function workload's name, or a metric with its threshold. */
+  /** A fault's name, an error code, `FROM → TO` of a link, `WORKLOAD COUNT`, a function workload's name, a route, or a metric with its threshold. */
   readonly subject: string;
 }
 
@@ -74,6 +76,17 @@ export function regionSummaryOf(report: Measured): readonly Result[] {
   ];
 }
 
+/** The results of each route that sweeps summarize, by region and over all. Each is named like `GET /cart routeMs.p50`. */
+export function routeSummaryOf(report: Measured): readonly Result[] {
+  return [...Map.groupBy(report.routes ?? [], ({ name }) => name)].flatMap(([subject, rows]) =>
+    ["", ...rows.map(({ region }) => region)].flatMap((region) =>
+      ["routeMs.p50", "routeMs.p99", "route.failedPercent"]
+        .flatMap((name) => findResult(report, name, { region, subject }) ?? [])
+        .map((result) => ({ ...result, name: `${subject} ${result.name}` })),
+    ),
+  );
+}
+
 function keyOf(name: string, { region, phase, subject }: ResultScope): string {
   return [name, region, phase, subject].join("\n");
 }
@@ -104,6 +117,7 @@ function resultsOf(report: Measured): readonly Result[] {
         rowsOf(FUNCTION_COUNTS, rows, { phase, subject }),
       ),
     ]),
+    ...[{ name: "", routes: report.routes }, ...phases].flatMap(({ name, routes = [] }) => routeResults(routes, name)),
     ...backlogResults(report),
     ...(report.timesAbove ?? []).map((row) => ({
       name: "timeAboveMs",
@@ -175,11 +189,43 @@ function regionResults(row: RegionMetrics, phase: string): readonly Result[] {
 }
 
 function functionResults(row: FunctionMetrics, phase: string): readonly Result[] {
-  const { functionMs, failed } = row;
   const scope = { region: row.region, phase, subject: row.name };
-  const count = functionMs.count + failed;
-  const percentiles = (count === 0 ? [] : percentilesOf(functionMs)).map(([it, value]) => {
-    const name = `functionMs.${it}`;
+  return [
+    { name: "functionMs.count", ...scope, ...exactly(row.functionMs.count) },
+    ...percentileResults("functionMs", row, scope),
+    ...rowsOf(FUNCTION_COUNTS, [row], scope),
+  ];
+}
+
+/** Over all regions, a percentile is that of the slowest. */
+function routeResults(routes: readonly RouteMetrics[], phase: string): readonly Result[] {
+  return [...Map.groupBy(routes, ({ name }) => name)].flatMap(([subject, rows]) => {
+    const percentiles = rows.flatMap((row) =>
+      percentileResults("routeMs", row, { region: row.region, phase, subject }),
+    );
+    const slowest = [...Map.groupBy(percentiles, ({ name }) => name).values()].map((same) => ({
+      ...same.reduce((a, b) => (b.high > a.high ? b : a)),
+      ...largest(same),
+      region: "",
+    }));
+    return [
+      ...percentiles,
+      ...slowest,
+      ...rows.flatMap((row) => rowsOf(ROUTE_COUNTS, [row], { region: row.region, phase, subject })),
+      ...rowsOf(ROUTE_COUNTS, rows, { phase, subject }),
+    ];
+  });
+}
+
+function percentileResults<Metric extends "functionMs" | "routeMs">(
+  metric: Metric,
+  row: Pick<FunctionMetrics, "failed" | "caveats" | "unmeasured"> & Readonly<Record<NoInfer<Metric>, Distribution>>,
+  scope: ResultScope,
+): readonly Result[] {
+  const { failed } = row;
+  const count = row[metric].count + failed;
+  return (count === 0 ? [] : percentilesOf(row[metric])).map(([it, value]) => {
+    const name = `${metric}.${it}`;
     return {
       name,
       ...scope,
@@ -187,11 +233,6 @@ function functionResults(row: FunctionMetrics, phase: string): readonly Result[]
       samples: { count, failed, caveats: row.caveats[name] ?? [] },
     };
   });
-  return [
-    { name: "functionMs.count", ...scope, ...exactly(functionMs.count) },
-    ...percentiles,
-    ...rowsOf(FUNCTION_COUNTS, [row], scope),
-  ];
 }
 
 /** A link counts for each way to name its ends: as datacenters, or as their regions. A total in `regionLinks` replaces the sum. */

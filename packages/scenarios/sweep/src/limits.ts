@@ -16,6 +16,8 @@ export const PLACEMENTS_KEPT_MAX = 4_000;
 export const PLACEMENT_ERROR_PERCENT = 7;
 /** The best by arithmetic that are simulated. */
 export const PLACEMENTS_SIMULATED = 5;
+/** The routes of a sweep that fit across a terminal. The page has all. */
+export const ROUTE_COLUMNS_MAX = 4;
 /** The widest default range of a search for lag, in ms. Deno Deploy documented a typical lag of under 10 s, and later of under 5 s. */
 export const LAG_RANGE_MS = { low: 10, high: 10_000 };
 /** That search scans these multiples of each power of ten, so it finds every range of failures whose ends differ by a factor of 2.5. */

@@ -7,7 +7,8 @@ import { Fragment, h } from "preact";
 import { renderToString } from "preact-render-to-string";
 import { findingsOf, isPlacement, type Sweep } from "./sweep.ts";
 import { sweepCharts } from "./sweep-charts.ts";
-import { sweepColumns } from "./sweep-table.ts";
+import { ROUTES_NOTE, routeColumns } from "./sweep-routes.ts";
+import { type SweepColumn, sweepColumns } from "./sweep-table.ts";
 
 const SWEEP_STYLE = `
 .finding { max-width: 52rem; margin-bottom: 0.4rem; color: var(--soft); }
@@ -47,17 +48,24 @@ ${style}
 <header><p class="eyebrow">kvorum sweep</p><h1>${title}</h1><p class="facts">${facts.join(" · ")}</p></header>
 <div>${findingsOf(sweep).map((finding) => markup`<p class="finding">${finding}</p>`)}</div>
 <div class="charts">${sweepCharts(sweep)}</div>
-<section><h2>Points</h2>${ScrollArea({ name: "Points", children: table(sweep) })}
+<section><h2>Points</h2>${ScrollArea({ name: "Points", children: table(sweep, sweepColumns(sweep)) })}
 <ul class="note">${sweepColumns(sweep).flatMap(({ heading, meaning }) => (meaning === undefined ? [] : markup`<li>${heading}: ${meaning}</li>`))}
 <li>saturated: a link, a CPU or a disk was full, so the results depend on the length of the overload</li></ul>
 </section>
+${routesSection(sweep)}
 <section><h2>Reproduce this sweep</h2><pre>${command}</pre></section>
 </main></body>
 </html>`)}\n`;
 }
 
-function table(sweep: Sweep): Markup {
-  const columns = sweepColumns(sweep);
+function routesSection(sweep: Sweep): Markup | null {
+  const columns = routeColumns(sweep, Infinity);
+  return columns.length === 0
+    ? null
+    : markup`<section><h2>Routes</h2>${ScrollArea({ name: "Routes", children: table(sweep, columns) })}<p class="note">${ROUTES_NOTE}</p></section>`;
+}
+
+function table(sweep: Sweep, columns: readonly SweepColumn[]): Markup {
   const head = columns.map(({ heading, unit, align }) => markup`<th class=${align}>${heading}<br/>${unit}</th>`);
   const rows = sweep.points.map(
     (point, row) =>

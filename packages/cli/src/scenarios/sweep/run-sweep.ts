@@ -20,12 +20,16 @@ import {
   NO_LAG,
   orderPoints,
   predictCapacity,
+  ROUTE_COLUMNS_MAX,
+  ROUTES_NOTE,
   renderSweepCsv,
   renderSweepPage,
+  routeColumns,
   type Sweep,
   type SweepPoint,
   summarizePoint,
   sweepColumns,
+  sweptRoutesOf,
 } from "@kvorum/sweep";
 import type { CliContext } from "../../frame/cli-context.ts";
 import { chooseRegionCodes } from "../../frame/region-arguments.ts";
@@ -91,6 +95,7 @@ export async function runSweepCommand(context: CliContext, name: string, options
         ...(plan.kind === "grid" && plan.placement !== undefined && { placement: plan.placement }),
         wallMs: Math.round(performance.now() - startedAtMs),
         points,
+        ...sweptRoutesOf(scenario, points),
         tooCloseToCall: countTooCloseToCall(settings, points),
       };
       await writeSweep(sweep, out);
@@ -217,7 +222,7 @@ function describe({ directory, paint }: CliContext, sweep: Sweep, out: string): 
   const lines = [
     // A search for lag has one answer. Its table is on the page.
     ...(sweep.lag === undefined
-      ? [`${table}${paint.faint(`${took}; ${method}`)}`, findings]
+      ? [`${table}${paint.faint(`${took}; ${method}`)}`, routesText(sweep, paint), findings]
       : [findings, paint.faint(`${took}; ${counted(seeds.length, "seed")} each`)]),
     ["html", "csv"]
       .map((kind) => `${paint.faint(kind.padEnd(6))}${relative(directory, join(out, `sweep.${kind}`))}`)
@@ -228,6 +233,21 @@ function describe({ directory, paint }: CliContext, sweep: Sweep, out: string): 
     text: `${lines.filter((line) => line !== "").join("\n\n")}\n`,
     exitCode: sweep.complete ? 0 : 1,
   };
+}
+
+/** Empty without routes. */
+function routesText(sweep: Sweep, paint: CliContext["paint"]): string {
+  const columns = routeColumns(sweep, ROUTE_COLUMNS_MAX);
+  if (columns.length === 0) {
+    return "";
+  }
+  const table = formatTable(
+    columns.map(({ heading, align }) => ({ title: heading, align })),
+    sweep.points.map((point, row) => columns.map(({ cell }) => cell(point, row))),
+    paint,
+  );
+  const more = (sweep.routes?.length ?? 0) - ROUTE_COLUMNS_MAX;
+  return `${table}${paint.faint(`${ROUTES_NOTE}${more > 0 ? ` The page has ${counted(more, "more route")}.` : ""}`)}`;
 }
 
 function commandOf(name: string, options: SweepOptions): string {

@@ -18,6 +18,7 @@ import { mapSection } from "./map-section.ts";
 import { count, member, metricValue, PAGE_REPORT } from "./metric.ts";
 import { failoversSection, outagesSection, recoveriesSection } from "./outages-section.ts";
 import { phasesSection, regionsSection } from "./regions-section.ts";
+import { routesSection } from "./routes-section.ts";
 import { leadingCharts, seriesSection } from "./series-section.ts";
 import { spaceTimeSection } from "./space-time-section.ts";
 import { staleSection } from "./stale-section.ts";
@@ -120,6 +121,7 @@ ${contents([{ id: "checks", label: "checks" }, ...sections.map(({ section }) => 
 ${headerSection(report)}
 ${failedSection(report)}
 ${answerSection(report)}
+${routesSection(report)}
 <div class="lead">
 <div id="timeline">${leadingCharts(report)}</div>
 <div>${functionsSection(report)}${mediansSection(report)}${checksSection(report)}</div>

@@ -1,21 +1,13 @@
 // Builds the report's rows and checks of the function workloads from what their operations recorded.
 import { formatCount, sumOf } from "@kvorum/base";
-import { DurationHistogram, medianOf } from "@kvorum/measurements";
-import {
-  type Check,
-  caveatsOfFunction,
-  type FunctionMetrics,
-  type FunctionRow,
-  requireExamined,
-  type Scheduling,
-} from "@kvorum/report";
+import { type Check, type FunctionMetrics, type FunctionRow, requireExamined, type Scheduling } from "@kvorum/report";
 import type { Expectation } from "../expectation/expectation-schema.ts";
-import { CDF_POINTS, OPERATION_TIMEOUT_MS, REDIRECT_TARGETS_MAX } from "../limits.ts";
+import { REDIRECT_TARGETS_MAX } from "../limits.ts";
 import type { MissingWrites } from "../recording/acknowledged-writes.ts";
 import type { FunctionOperation, FunctionRecord } from "../recording/function-record.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
-import { BoundedDurations } from "./bounded-durations.ts";
 import { type FailureSubject, findOwnFailureCheck } from "./own-failures.ts";
+import { cdfOf, timingOf } from "./timing.ts";
 
 interface CheckContext {
   readonly recorder: RunRecorder;
@@ -45,7 +37,6 @@ function rowOf(
   findings: FunctionFindings,
 ): FunctionRow {
   const places = [...lostOperationsOf(record, findings.lost).values()];
-  const { shown } = durationsOf(operations);
   const metrics = metricsOf(record, operations, findings);
   const { unread } = findings.lost;
   return {
@@ -59,7 +50,7 @@ function rowOf(
     ...statusesOf(operations),
     ...redirectsOf(operations),
     ...sequentialCallsOf(operations),
-    cdf: shown.count === 0 ? [] : shown.cdf(CDF_POINTS),
+    cdf: cdfOf(operations),
   };
 }
 
@@ -171,37 +162,16 @@ function metricsOf(
   operations: readonly FunctionOperation[],
   { scheduling }: FunctionFindings,
 ): FunctionMetrics {
-  const succeeded = countOf(operations, "succeeded");
-  const failed = countOf(operations, "failed");
-  const durations = durationsOf(operations);
-  const bounds = durations.boundsAs("functionMs");
-  const roundTrips = operations.filter(({ outcome }) => outcome === "succeeded").map((it) => it.roundTrips);
-  const row = {
+  const { latencyMs, ...timing } = timingOf("functionMs", operations, scheduling);
+  const commits = sumOf(operations, (it) => it.commits);
+  return {
     name,
     region,
-    functionMs: { ...durations.shown.distribution(), count: succeeded },
-    failed,
-    commits: sumOf(operations, (it) => it.commits),
+    functionMs: latencyMs,
+    commits,
     conflicts: sumOf(operations, (it) => it.conflicts),
-    roundTrips:
-      succeeded === 0 ? null : { p50: medianOf(roundTrips) ?? 0, max: roundTrips.reduce((a, b) => Math.max(a, b)) },
-    ...(Object.keys(bounds).length > 0 && { unmeasured: { bounds } }),
+    ...timing,
   };
-  return { ...row, caveats: caveatsOfFunction(row, scheduling) };
-}
-
-/** As for a call, a failed operation ranks above every successful one, and has no upper bound. */
-function durationsOf(operations: readonly FunctionOperation[]): BoundedDurations {
-  const exact = new DurationHistogram();
-  for (const { durationMs } of operations.filter(({ outcome }) => outcome === "succeeded")) {
-    exact.record(durationMs);
-  }
-  const durations = new BoundedDurations(exact);
-  const leastMs = Math.max(OPERATION_TIMEOUT_MS, exact.percentileMs(100));
-  for (const { durationMs } of operations.filter(({ outcome }) => outcome === "failed")) {
-    durations.record(Math.max(durationMs, leastMs), Infinity);
-  }
-  return durations;
 }
 
 /** The operations that succeeded and lost a write, each with the place of its first lost write. */

@@ -57,6 +57,9 @@ function subjectOf(expectation: Expectation): string {
   if ("from" in expectation) {
     return `${expectation.from} → ${expectation.to}`;
   }
+  if ("route" in expectation) {
+    return expectation.route;
+  }
   if ("workload" in expectation) {
     return "count" in expectation ? `${expectation.workload} ${expectation.count}` : expectation.workload;
   }

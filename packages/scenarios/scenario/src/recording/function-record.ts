@@ -5,7 +5,7 @@ import type { DescribedException, FollowedRedirects } from "@kvorum/script-host"
 import { EXCEPTION_KINDS_MAX } from "../limits.ts";
 
 /** The most calls of which each began after the previous one had ended. Calls are added in the order of their ends. */
-class CallChain {
+export class CallChain {
   length = 0;
   #endedAtMs = -Infinity;
 
@@ -93,6 +93,11 @@ interface CallResult {
   readonly place: string | null;
 }
 
+/** Inside the primary region, a weaker read is answered there only because that is nearest. */
+export function isToPrimary({ region, servedIn }: CallResult, primaryRegion: Region): boolean {
+  return servedIn === null || (servedIn !== region && servedIn === primaryRegion);
+}
+
 /** The code of a call that no cluster would accept, such as a sum on a number. It says nothing about the cluster's health. */
 export const INVALID_CALL: ErrorCode = "invalid_argument";
 
@@ -140,13 +145,12 @@ export class FunctionRecord {
   }
 
   addCall(operation: FunctionOperation, call: CallResult, primaryRegion: Region): void {
-    const { code, versionstamp, place, region, servedIn, isConflict = false } = call;
-    const isToPrimary = servedIn === null || (servedIn !== region && servedIn === primaryRegion);
+    const { code, versionstamp, place, isConflict = false } = call;
     this.hasUsedCluster = true;
     operation.commits += Number(isConflict || versionstamp !== null);
     operation.conflicts += Number(isConflict);
     if (operation.outcome === "running") {
-      operation.roundTrips += Number(isToPrimary);
+      operation.roundTrips += Number(isToPrimary(call, primaryRegion));
       operation.addToChains(call);
     }
     if (code !== null) {

@@ -24,7 +24,7 @@ type Run = Pick<Findings, "recorder" | "plan"> & { readonly omissions: readonly 
 export function findUnstalled(expectation: Expectation, measured: number, run: Run): number | undefined {
   const { metric } = expectation;
   const region = "region" in expectation ? expectation.region : undefined;
-  if ("workload" in expectation) {
+  if ("workload" in expectation || "route" in expectation) {
     return undefined;
   }
   const { recorder } = run;

@@ -51,6 +51,10 @@ export function checkExpectation(
   ) {
     checkFunction(expectation, scenario, reportProblem);
   }
+  const hasRoutes = scenario.application !== undefined && scenario.workloads.some(({ kind }) => kind === "function");
+  if ("route" in expectation && !hasRoutes) {
+    reportProblem(["route"], "a route needs an `application`, and a function workload that calls app.fetch");
+  }
   if (expectation.metric === "timeAboveMs") {
     checkTimeAbove(expectation, reportProblem);
   }

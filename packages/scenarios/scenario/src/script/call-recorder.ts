@@ -163,10 +163,11 @@ export class CallRecorder implements CallSink {
   ): Promise<Outcome> {
     const { region, clientId } = client;
     const { clock, writes, host } = this.#options;
-    const task = scriptContext.getStore()?.task;
+    const { task, meter } = scriptContext.getStore() ?? {};
     const sink: CallSink = task?.calls ?? this;
     host.waits?.check(task);
     sink.started?.();
+    meter?.callStarted(operation, call);
     const sentAtMs = clock.nowMs();
     const outcome = await host.serve(send);
     const endedAtMs = clock.nowMs();
@@ -184,7 +185,7 @@ export class CallRecorder implements CallSink {
     }
     if (isCounted(operation, outcome)) {
       const levelKind = operation.kind === "commit" ? "write" : (`${operation.consistency.level}Read` as const);
-      sink.ended({
+      const ended: Call = {
         region,
         kind: call.method === "list" ? "list" : levelKind,
         levelKind,
@@ -196,7 +197,9 @@ export class CallRecorder implements CallSink {
         isConflict: outcome.kind === "check_failed",
         ...stalenessBoundOf(operation),
         place: outcome.kind === "committed" || outcome.kind === "failed" ? (call.frames()[0] ?? null) : null,
-      });
+      };
+      sink.ended(ended);
+      meter?.callEnded(ended);
     }
     return outcome;
   }

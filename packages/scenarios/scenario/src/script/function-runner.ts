@@ -17,6 +17,7 @@ import { type FunctionOperation, FunctionRecord } from "../recording/function-re
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { ScriptApps } from "../workload/script-apps.ts";
 import type { ClientRequest, FunctionClient, FunctionPort } from "../workload/workload-driver.ts";
+import { RouteRecorder } from "./route-recorder.ts";
 import { scriptAppsOf } from "./script-apps.ts";
 
 export interface FunctionRunnerOptions {
@@ -42,6 +43,7 @@ const REFUSED: DescribedException = {
 };
 
 export class FunctionRunner implements FunctionPort {
+  readonly routes: RouteRecorder;
   readonly #options: FunctionRunnerOptions;
   readonly #records = new Map<string, FunctionRecord>();
   /** Each ends its operation: as failed with this exception, or without a result. */
@@ -49,6 +51,7 @@ export class FunctionRunner implements FunctionPort {
 
   constructor(options: FunctionRunnerOptions) {
     this.#options = options;
+    this.routes = new RouteRecorder(options);
   }
 
   /** One per name and region, in the order of the workloads. */
@@ -171,7 +174,7 @@ export class FunctionRunner implements FunctionPort {
     const requests = new TaskRequests(end);
     operation.statuses = requests.statuses;
     operation.redirects = requests.redirects;
-    const task: Task = { ended, fail, discard, calls, requests };
+    const task: Task = { ended, fail, discard, calls, requests, measureRequest: this.routes.meterFor(operation) };
     const onReturn = (failure: DescribedException | null): void => {
       if (operation.outcome !== "running") {
         end(failure?.isAssertion ? failure : null);
