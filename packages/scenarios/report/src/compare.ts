@@ -9,6 +9,7 @@
 // A busy machine, which slows all samples, is not accounted for:
 // confirm a live result with a second run.
 
+import { outageLengthText } from "./outage-text.ts";
 import { formatMs } from "@kvorum/base";
 import type { Distribution } from "@kvorum/measurements";
 import { type Bounds, boundsOf, type Curve, wilsonBounds } from "./bounds.ts";
@@ -399,7 +400,5 @@ function outagesText({ outages, backlogs, durability }: Report): string {
   if (outages.length === 0) {
     return backlogs === undefined ? PERHAPS_NOT_MEASURED : NONE;
   }
-  return outages
-    .map((it) => (it.rtoMs === null ? "until the end" : withMargin(it, "rtoMs", it.rtoMs, formatMs)))
-    .join(", ");
+  return outages.map((it) => outageLengthText(it) ?? "until the end").join(", ");
 }

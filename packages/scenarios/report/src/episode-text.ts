@@ -1,6 +1,5 @@
 // An episode in words. The first sentence has its worst effect and what coincided with it; the second has the rest, and the recovery.
-import { formatBytes, formatClock, formatList, formatMoment, formatMs } from "@kvorum/base";
-import { medianOf } from "@kvorum/measurements";
+import { formatBytes, formatList, formatMs } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
 import type { Bounds } from "./bounds.ts";
 import { countText } from "./cells.ts";
@@ -18,13 +17,14 @@ import { faultsText } from "./faults-text.ts";
 import { lostFunctionsText } from "./functions.ts";
 import { lagClauses } from "./lag-text.ts";
 import { EPISODE_DELAY_MS_MAX, SATURATION } from "./limits.ts";
-import { atRiskAmong, EXPOSURE_METRICS, OUTAGE_METRICS, RECOVERY_METRICS, regionOf } from "./metrics.ts";
-import { momentText } from "./moments.ts";
+import { atRiskAmong, EXPOSURE_METRICS, RECOVERY_METRICS, regionOf } from "./metrics.ts";
+import { type CitedEpisode, outageClauses, readClauses, unobservedClauses } from "./outage-text.ts";
+import { formatEnds, periodOfAll, periodText } from "./period-text.ts";
 import type { Report, Saturation } from "./report.ts";
 import { findResult } from "./results.ts";
 import type { ExposurePoint } from "./series-schema.ts";
 import { resourceOf } from "./summary.ts";
-import type { FaultRow, Outage, RegionBacklog } from "./trace-schema.ts";
+import type { FaultRow, RegionBacklog } from "./trace-schema.ts";
 import { exactly, formatPeak, formatRange, isInformative, largest, rangeOf, total, UNKNOWN } from "./uncertainty.ts";
 
 export interface EpisodeText {
@@ -34,10 +34,6 @@ export interface EpisodeText {
   readonly results: readonly CitedResult[];
 }
 
-type CitedEpisode = Episode & { readonly cite: Citations };
-
-/** From this time on, moments are shown as a clock; and a period this long is shown without seconds. */
-const CLOCK_FROM_MS = 600_000;
 /** A bucket this long, in ms, can be much longer than the failures in it. */
 const COARSE_BUCKET_MS = 30_000;
 const NO_LOSS = "no acknowledged write was lost";
@@ -67,6 +63,7 @@ export function episodeText(parts: Episode, report: Report): EpisodeText {
     headline: sentence([[effect, ...causes].join(effect === NO_LOSS ? " " : ", ")]),
     detail: sentence([
       ...others,
+      ...unobservedClauses(episode, report),
       ...lagClauses(episode.faults, report, cite),
       ...readClauses(episode, report),
       ...riskClauses(episode, report),
@@ -114,26 +111,6 @@ function sentence(clauses: readonly string[]): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
-export function periodText(period: Period, report: Report): string {
-  const { from, to } = formatEnds(period, report);
-  return `from ${from} ${to === null ? "until the end" : `to ${to}`}`;
-}
-
-/** The times of a sampled run are those of its blocks and steps. `to` is null if the period has not ended. */
-function formatEnds({ fromMs, toMs }: Period, report: Report): { from: string; to: string | null } {
-  const isLong = (toMs === Infinity ? fromMs : toMs) >= CLOCK_FROM_MS;
-  const clock = (atMs: number): string =>
-    toMs - fromMs >= CLOCK_FROM_MS ? formatClock(atMs + 30_000).slice(0, -3) : formatClock(atMs);
-  const date = (atMs: number): string =>
-    toMs - fromMs >= CLOCK_FROM_MS ? momentText(atMs + 30_000, report).slice(0, -3) : momentText(atMs, report);
-  const sinceStart = isLong ? clock : formatMoment;
-  const format = report.rampFiles === undefined ? sinceStart : date;
-  const from = format(fromMs);
-  // The end repeats the date only if it is on another day.
-  const to = toMs === Infinity ? null : format(toMs).replace(/^[A-Z].* /.exec(from)?.[0] ?? "", "");
-  return { from: report.scale === undefined ? from : `about ${from}`, to };
-}
-
 function lossClauses({ forcedFailovers, losses, cite }: CitedEpisode, report: Report): readonly string[] {
   const lost = findResult(report, "durability.lost");
   if (losses.length === 0) {
@@ -164,27 +141,6 @@ function lossClauses({ forcedFailovers, losses, cite }: CitedEpisode, report: Re
       ? "an unknown number of commits"
       : countText(cite.range("certificate.commits", commits), "commit");
   return [`the failover discarded ${count}${isOnly ? ", none of them acknowledged" : ""}`];
-}
-
-/** One per region. */
-function outageClauses({ outages, cite }: CitedEpisode, report: Report): readonly string[] {
-  return [...Map.groupBy(outages, ({ region }) => region)].map(([region, own]) => {
-    // The metrics of outages are those of one region.
-    const [name, scope] = report.otherOutages?.some((it) => it.region === region)
-      ? ["otherOutages", { region }]
-      : ["outages", {}];
-    const subject = `writes from ${placeOf(region)} were unavailable`;
-    const period = periodText(cite.period(name, periodOfAll(own.map(periodOfOutage)), scope), report);
-    const longest = OUTAGE_METRICS["outages.rtoMs"].read(own.filter(({ rtoMs }) => rtoMs !== null));
-    if (own.length > 1) {
-      const each =
-        own.at(-1)?.rtoMs === null || longest === null
-          ? ""
-          : `, for ${formatPeak(cite.range(`${name}.rtoMs`, longest, scope), formatMs)} each`;
-      return `${subject} ${cite.number(`${name}.count`, own.length, scope)} times ${period}${each}`;
-    }
-    return `${subject} ${longest === null ? "" : `for ${formatRange(cite.range(`${name}.rtoMs`, longest, scope), formatMs)}, `}${period}`;
-  });
 }
 
 /** Regions share a clause only if their failures began and ended together. The counts of a sampled run's series are estimates without a range. */
@@ -224,13 +180,6 @@ function failedPeriodText(period: Period, report: Report): string {
   }
   const { from, to } = formatEnds(period, report);
   return `at times between ${from} and ${to ?? "the end"}`;
-}
-
-function periodOfAll(periods: readonly Period[]): Period {
-  return {
-    fromMs: Math.min(...periods.map(({ fromMs }) => fromMs)),
-    toMs: Math.max(...periods.map(({ toMs }) => toMs)),
-  };
 }
 
 /** Gives the latency of the slowest kind of operation, and only names the others. Empty if writes were lost, which matters more. */
@@ -304,55 +253,6 @@ function overloadClause({ overloads, backlogs, outages, failures, cite }: CitedE
   return isAlone
     ? `${clause} ${periodText(cite.period("saturation", { ...periodOfOverload(report, first), toMs }), report)}`
     : clause;
-}
-
-/** The shortest outage that is explained, in ms. A shorter one has no stages worth naming, and too few reads to tell whether they waited. */
-const EXPLAINED_OUTAGE_MS_MIN = 1_000;
-
-/** The stages of a single outage, and which reads waited with the writes. Empty if writes were lost, which matters more. */
-function readClauses({ outages, failures, losses, cite }: CitedEpisode, report: Report): readonly string[] {
-  const [outage] = outages;
-  if (outage?.rtoMs == null || outage.rtoMs < EXPLAINED_OUTAGE_MS_MIN || outages.length > 1 || losses.length > 0) {
-    return [];
-  }
-  const detectMs = outage.detectMs ? rangeOf(outage, "detectMs", outage.detectMs) : null;
-  const detect =
-    detectMs !== null && isInformative(detectMs)
-      ? [`an election began after ${formatRange(cite.range("outages.detectMs", detectMs), formatMs)}`]
-      : [];
-  const [strong, eventual] = (["strongReadMsP99", "eventualReadMsP99"] as const).map((it) =>
-    wereDelayed(it, outage, report),
-  );
-  const kinds = (wanted: boolean): string =>
-    formatList([...(strong === wanted ? ["strong"] : []), ...(eventual === wanted ? ["eventual"] : [])]);
-  const reads = [
-    ...(kinds(true) === "" ? [] : [`${kinds(true)} reads waited too`]),
-    ...(kinds(false) === "" ? [] : [`${kinds(false)} reads did not${kinds(true) === "" ? " wait" : ""}`]),
-  ];
-  return [...detect, ...(reads.length === 0 || failures.length > 0 ? [] : [reads.join(", but ")])];
-}
-
-/** A bucket's p99 shows an outage that covers this share of it. */
-const BUCKET_SHARE_MIN = 0.1;
-/** Reads waited if their p99 rose by this share of the outage. */
-const DELAY_SHARE_MIN = 0.25;
-
-/** Null if no such read was due during the outage, or the series is too coarse to tell. */
-function wereDelayed(
-  field: "strongReadMsP99" | "eventualReadMsP99",
-  { atMs, rtoMs }: Outage,
-  { series }: Report,
-): boolean | null {
-  const durationMs = rtoMs ?? 0;
-  const risesMs = series.clients.flatMap(({ points }) => {
-    const usualMs = medianOf(points.flatMap((point) => point[field] ?? [])) ?? 0;
-    return points
-      .filter((point) => point.atMs + series.bucketMs > atMs && point.atMs < atMs + durationMs / 2)
-      .flatMap((point) => (point[field] === null ? [] : point[field] - usualMs));
-  });
-  return risesMs.length === 0 || durationMs < BUCKET_SHARE_MIN * series.bucketMs
-    ? null
-    : Math.max(...risesMs) >= DELAY_SHARE_MIN * durationMs;
 }
 
 /**
@@ -479,6 +379,9 @@ function untimedRecoveryClause({ backlogs, overloads }: Episode): string {
 /** An outage is seen from one region. The clients of another may have a leader again. */
 function unrecoveredClause({ outages }: Episode, { series, failovers }: Report): string {
   const outage = outages.find(({ rtoMs }) => rtoMs === null);
+  if (outage?.unmeasured !== undefined) {
+    return `no later write shows whether ${placeOf(outage.region)} recovered`;
+  }
   const sinceMs = Math.max(outage?.atMs ?? Infinity, ...failovers.map(({ atMs }) => atMs));
   const writing = series.clients.filter(({ region, points }) => {
     const last = points.findLast(({ writeMsP50 }) => writeMsP50 !== null);

@@ -321,6 +321,8 @@ export const reportSchema = z
     outages: z.array(outageSchema).readonly(),
     /** Those of every other region that wrote. They count in no metric. Absent without a forced failover. */
     otherOutages: z.array(outageSchema).readonly().optional(),
+    /** The regions whose outages were looked for. Absent like `otherOutages`, and from the reports of earlier releases. */
+    writingRegions: z.array(z.string()).readonly().optional(),
     failovers: z.array(failoverSchema).readonly(),
     /** The datacenters that stored a quarantined branch at the end. Absent without a forced failover, and from the reports of earlier releases. */
     quarantinedIn: z.array(z.string()).readonly().optional(),

@@ -8,6 +8,7 @@ import { Citations } from "./citations.ts";
 import { lostFunctionsText } from "./functions.ts";
 import { regionOf } from "./metrics.ts";
 import { momentText } from "./moments.ts";
+import { outageLengthText } from "./outage-text.ts";
 import { isMeasured } from "./region-metrics.ts";
 import type { RegionMetrics } from "./region-schema.ts";
 import { type LinkRow, type LinkTraffic, outcomeOf, type Report, type Saturation } from "./report.ts";
@@ -285,16 +286,17 @@ const OUTAGE_STAGES = [
 
 /** One line per outage: its duration, start and breakdown. */
 function outageLine(outage: Outage, report: Report): string {
-  const { region, atMs, rtoMs, fault } = outage;
+  const { region, atMs, fault } = outage;
+  const length = outageLengthText(outage);
   const cause = ` (${fault === null ? "" : `${fault}, `}seen from ${region})`;
-  if (rtoMs === null) {
+  if (length === null) {
     return `no write from ${momentText(atMs, report)} until the end${cause}`;
   }
   const parts = OUTAGE_STAGES.flatMap(([label, name]) => {
     const stage = outage[name] === null ? null : rangeOf(outage, name, outage[name]);
     return stage !== null && isInformative(stage) ? `${label} ${formatRange(stage, formatMs)}` : [];
   });
-  return `no write for ${withMargin(outage, "rtoMs", rtoMs, formatMs)} from ${momentText(atMs, report)}${cause}${parts.length === 0 ? "" : `: ${parts.join(", ")}`}`;
+  return `no write for ${length} from ${momentText(atMs, report)}${cause}${parts.length === 0 ? "" : `: ${parts.join(", ")}`}`;
 }
 
 /** One line per failover: where to, and what it cost. */

@@ -4,7 +4,7 @@
 import type { SpaceTime } from "@kvorum/drawing";
 import { z } from "zod";
 import { countOf, ms } from "./distribution-schema.ts";
-import { uncertaintyField } from "./uncertainty.ts";
+import { rangesSchema, uncertaintyField } from "./uncertainty.ts";
 
 /** The contract's fields, and what is there beyond them. */
 export const faultSchema = z
@@ -105,6 +105,8 @@ export const outageSchema = z
     firstCommitMs: ms.nullable(),
     /** The fault that it is attributed to; null if none was close in time. */
     fault: z.string().nullable(),
+    /** Set if the region wrote too rarely for exact times. Absent from the reports of earlier releases. */
+    unmeasured: z.strictObject({ bounds: rangesSchema }).readonly().optional(),
     ...uncertaintyField,
   })
   .readonly();

@@ -2,6 +2,7 @@
 
 import { formatBytes } from "@kvorum/base";
 import { type Markup, markup, ScrollArea } from "@kvorum/drawing";
+import { outageLengthText } from "../outage-text.ts";
 import type { Report } from "../report.ts";
 import { faultTitle, notableRecoveries } from "../summary.ts";
 import type { FailoverRow, Outage, Recovery } from "../trace-schema.ts";
@@ -25,26 +26,27 @@ export function outagesSection(report: Report): Markup | null {
   if (outages.length === 0) {
     return null;
   }
-  const longestMs = Math.max(1, ...outages.map(({ outage }) => outage.rtoMs ?? 0));
+  const longestMs = Math.max(1, ...outages.map(({ outage }) => (outage.unmeasured ? 0 : (outage.rtoMs ?? 0))));
   return markup`<p class="note">An outage lasts from the first failed write to the next acknowledged one, measured by a probe that writes at short intervals without retries, or else by the writes of a region's clients. It has three parts: until an election starts (detect), until a leader is elected or another region takes over (elect), and until a write commits (first commit).</p>
 <ul class="legend">${PARTS.map(({ className, what }) => markup`<li class="${className}"><span class="dot"></span>${what}</li>`)}</ul>
 <ol class="outages">${outages.map(({ outage, path }) => outageItem(outage, path, longestMs))}</ol>`;
 }
 
 function outageItem(outage: Outage, path: string, longestMs: number): Markup {
-  const { region, atMs, rtoMs, fault } = outage;
+  const { region, atMs, rtoMs, fault, unmeasured } = outage;
+  const length = outageLengthText(outage);
   const lasted =
-    rtoMs === null
+    length === null
       ? markup`<strong class="bad">until the end</strong>`
-      : markup`<strong>${duration(`${path}.rtoMs`, rtoMs)}</strong>`;
+      : markup`<strong>${rtoMs === null || unmeasured ? length : duration(`${path}.rtoMs`, rtoMs)}</strong>`;
   return markup`<li><p>${lasted} from ${moment(`${path}.atMs`, atMs)}, seen from ${region}${fault === null ? "" : `: ${fault}`}</p>
 ${bar(outage, longestMs)}
 ${partsLine(outage, path)}</li>`;
 }
 
-/** Draws an outage as one bar with a segment per stage. An outage without an election has a single segment. */
+/** Draws an outage as one bar with a segment per stage. An outage without an election has a single segment, and one without an exact length no bar. */
 function bar(outage: Outage, longestMs: number): Markup | null {
-  if (outage.rtoMs === null) {
+  if (outage.rtoMs === null || outage.unmeasured !== undefined) {
     return null;
   }
   const parts = PARTS.flatMap(({ name, className }) => {

@@ -51,7 +51,14 @@ export function estimateOutages(
       issuedAtMs: convert(it.issuedAtMs),
       endedAtMs: convert(it.issuedAtMs) + it.endedAtMs - it.issuedAtMs,
     })),
-    { ...context, events: context.events.map((event) => ({ ...event, atMs: convert(event.atMs) })) },
+    {
+      ...context,
+      events: context.events.map((event) => ({ ...event, atMs: convert(event.atMs) })),
+      // They keep their length: the windows on either side stand for the skipped time.
+      unobserved: context.unobserved.map(({ fromMs, toMs }) =>
+        toMs === Infinity ? { fromMs: convert(fromMs), toMs } : { fromMs: convert(toMs) - (toMs - fromMs), toMs: convert(toMs) },
+      ),
+    },
   );
   const inBlock = run.byBlock(samples, ({ issuedAtMs }) => originAtMs + issuedAtMs);
   // If only some probes next to a gap failed, the gap may hold any number of outages.

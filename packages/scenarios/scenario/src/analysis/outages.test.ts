@@ -1,7 +1,7 @@
 import type { FaultRow } from "@kvorum/report";
 import { expect, test } from "vitest";
 import type { AvailabilitySample } from "../workload/probes/availability-probe.ts";
-import { outagesFrom, samplesFromWrites, type TimedEvent } from "./outages.ts";
+import { outagesFrom, samplesFromWrites, type TimedEvent, unobservedPeriodsOf } from "./outages.ts";
 
 const EVERY_MS = 50;
 
@@ -19,7 +19,7 @@ function fault(atMs: number, fields: Partial<FaultRow> = {}): FaultRow {
   return { atMs, kind: "kill", target: "us-east4-a", ...nothing, ...fields };
 }
 
-const NOTHING = { region: "us-east4", events: [], faults: [] };
+const NOTHING = { region: "us-east4", events: [], faults: [], unobserved: [] };
 const ok = (count: number): string => ".".repeat(count);
 
 test("outagesFrom: without a failed write there is none", () => {
@@ -49,7 +49,7 @@ test("outagesFrom: the parts are those of the election, and add up", () => {
     { atMs: 210, name: "leadership_won" },
     { atMs: 900, name: "campaign_begun" },
   ];
-  const [outage] = outagesFrom(samplesOf(`..xxx${ok(20)}`), { region: "us-east4", events, faults: [] });
+  const [outage] = outagesFrom(samplesOf(`..xxx${ok(20)}`), { ...NOTHING, events });
   expect(outage).toMatchObject({ rtoMs: 152, detectMs: 80, electMs: 30, firstCommitMs: 42 });
 });
 
@@ -58,19 +58,19 @@ test("outagesFrom: detection takes no time if a voter campaigned before the firs
     { atMs: 90, name: "campaign_begun" },
     { atMs: 120, name: "leadership_won" },
   ];
-  const [outage] = outagesFrom(samplesOf(`..xxx${ok(20)}`), { region: "us-east4", events, faults: [] });
+  const [outage] = outagesFrom(samplesOf(`..xxx${ok(20)}`), { ...NOTHING, events });
   expect(outage).toMatchObject({ detectMs: 0, electMs: 20, firstCommitMs: 132 });
 });
 
 test("outagesFrom: it is attributed to the fault injected between the last successful write and the end of the failed one", () => {
   const faults = [fault(20), fault(150, { name: "crash" }), fault(160, { failure: "no_leader" }), fault(400)];
-  const [outage] = outagesFrom(samplesOf(`..xxx${ok(20)}`), { region: "us-east4", events: [], faults });
+  const [outage] = outagesFrom(samplesOf(`..xxx${ok(20)}`), { ...NOTHING, faults });
   expect(outage?.fault).toBe("crash");
 });
 
 test("outagesFrom: of two faults the first is the cause, since the second found the cluster down already", () => {
   const faults = [fault(110, { name: "cut" }), fault(180, { name: "kill" })];
-  expect(outagesFrom(samplesOf(`..xxx${ok(20)}`), { region: "us-east4", events: [], faults })[0]?.fault).toBe("cut");
+  expect(outagesFrom(samplesOf(`..xxx${ok(20)}`), { ...NOTHING, faults })[0]?.fault).toBe("cut");
 });
 
 test("outagesFrom: a forced failover's election ends when the new epoch has a leader, not when the epoch begins", () => {
@@ -79,16 +79,16 @@ test("outagesFrom: a forced failover's election ends when the new epoch has a le
     { atMs: 150, name: "epoch_begun" },
     { atMs: 230, name: "leadership_won" },
   ];
-  const [outage] = outagesFrom(samplesOf(`..xxx${ok(20)}`), { region: "us-east4", events, faults: [] });
+  const [outage] = outagesFrom(samplesOf(`..xxx${ok(20)}`), { ...NOTHING, events });
   expect(outage).toMatchObject({ detectMs: 20, electMs: 110, firstCommitMs: 22 });
 });
 
 test("outagesFrom: a fault that was over long before is not the cause", () => {
   const late = samplesOf(`${ok(500)}x${ok(20)}`);
   expect(
-    outagesFrom(late, { region: "us-east4", events: [], faults: [fault(0, { endedAtMs: 1_000 })] })[0]?.fault,
+    outagesFrom(late, { ...NOTHING, faults: [fault(0, { endedAtMs: 1_000 })] })[0]?.fault,
   ).toBeNull();
-  expect(outagesFrom(late, { region: "us-east4", events: [], faults: [fault(0)] })[0]?.fault).toBe("kill us-east4-a");
+  expect(outagesFrom(late, { ...NOTHING, faults: [fault(0)] })[0]?.fault).toBe("kill us-east4-a");
 });
 
 test.for([
@@ -118,7 +118,24 @@ test("outages: a failure that began before a slow success was acknowledged belon
     { issuedAtMs: 1_710, endedAtMs: 2_210, code: "deadline_exceeded" },
     { issuedAtMs: 1_735, endedAtMs: 1_870, code: null },
   ] as const;
-  expect(outagesFrom(samples, { region: "us-east4", events: [], faults: [] })).toMatchObject([
+  expect(outagesFrom(samples, NOTHING)).toMatchObject([
     { atMs: 0, rtoMs: 1_870 },
   ]);
+});
+
+test.for([
+  { what: "without a pause is exact", issuedAtMs: [1_900, 2_100, 7_000, 11_900], bounds: undefined },
+  { what: "after a pause may have begun in it", issuedAtMs: [0, 6_000, 10_900], bounds: [6_000, 11_990] },
+  { what: "before a pause may have ended in it", issuedAtMs: [1_900, 2_100, 30_000], bounds: [5_010, 27_910] },
+  { what: "that no write follows has no upper bound", issuedAtMs: [1_900, 2_100], bounds: [5_000, null] },
+])("outages: an outage $what", ({ issuedAtMs, bounds }) => {
+  // The cluster is down from 2 s to 12 s. A write takes 10 ms, and waits for up to 5 s.
+  const writes = issuedAtMs.map((atMs) => {
+    const ackedAtMs = atMs >= 2_000 && atMs < 12_000 ? 12_000 : atMs + 10;
+    const code = ackedAtMs > atMs + 5_000 ? ("deadline_exceeded" as const) : null;
+    return { issuedAtMs: atMs, endedAtMs: Math.min(ackedAtMs, atMs + 5_000), code };
+  });
+  const context = { ...NOTHING, faults: [fault(2_000)], unobserved: unobservedPeriodsOf(writes, 40_000) };
+  const outages = outagesFrom(samplesFromWrites(writes, context, 100), context);
+  expect(outages.map(({ unmeasured }) => unmeasured?.bounds.rtoMs)).toEqual([bounds]);
 });

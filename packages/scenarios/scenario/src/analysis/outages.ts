@@ -3,11 +3,14 @@
 //
 // An outage begins when the first failed write was issued. It ends at the acknowledgement of the first later write that
 // succeeded and was followed by no failure for OUTAGE_CALM_MS, so that isolated successes do not split it. Its duration
-// is rtoMs, and the three parts add up to it.
+// is rtoMs, and the three parts add up to it. While no write is in flight, it is unknown whether one would succeed, so an outage
+// that includes or follows such a period has bounds.
 import { countBefore } from "@kvorum/base";
 import type { NodeMeasurements } from "@kvorum/protocol";
-import type { FaultRow, Outage } from "@kvorum/report";
-import { OUTAGE_CALM_MS, OUTAGE_CAUSE_MS_MAX, OUTAGE_UNEXPLAINED_MS_MIN } from "../limits.ts";
+import type { FaultRow, Outage, Uncertainty } from "@kvorum/report";
+import { unionOf } from "../intervals.ts";
+import { OUTAGE_CALM_MS, OUTAGE_CAUSE_MS_MAX, OUTAGE_RESOLUTION_MS, OUTAGE_UNEXPLAINED_MS_MIN } from "../limits.ts";
+import { lengthOf, type Period } from "../recording/time-above-query.ts";
 import type { AvailabilitySample } from "../workload/probes/availability-probe.ts";
 
 /** The events of the run. Times are ms since the start of the load. */
@@ -16,6 +19,8 @@ export interface OutageContext {
   readonly region: string;
   readonly events: readonly TimedEvent[];
   readonly faults: readonly FaultRow[];
+  /** As `unobservedPeriodsOf` returns them. */
+  readonly unobserved: readonly Period[];
 }
 
 export interface TimedEvent {
@@ -26,7 +31,7 @@ export interface TimedEvent {
 /** Returns the outages in the order of time. Precondition: the samples are in the order in which they were issued. */
 export function outagesFrom(
   samples: readonly AvailabilitySample[],
-  { region, events, faults }: OutageContext,
+  { region, events, faults, unobserved }: OutageContext,
 ): readonly Outage[] {
   const outages: Outage[] = [];
   for (let from = 0; from < samples.length;) {
@@ -37,16 +42,26 @@ export function outagesFrom(
     }
     const last = samples.findIndex(({ code }, i) => i > first && code === null && isCalmAfter(samples, i));
     const endedAtMs = samples[last]?.endedAtMs ?? null;
-    const fault = causeOf({ firstFailed, lastSoundAtMs: samples[first - 1]?.issuedAtMs ?? 0 }, faults);
-    outages.push({
+    const lastSoundAtMs = samples[first - 1]?.issuedAtMs ?? 0;
+    const outage = {
       region,
       atMs: firstFailed.issuedAtMs,
       ...partsOf(firstFailed.issuedAtMs, endedAtMs, events),
-      fault,
-    });
+      fault: causeOf({ firstFailed, lastSoundAtMs }, faults),
+    };
+    const near = unobserved.filter(({ fromMs, toMs }) => toMs > lastSoundAtMs && fromMs < (endedAtMs ?? Infinity));
+    outages.push({ ...outage, ...boundsOf(outage, near) });
     from = last === -1 ? samples.length : last + 1;
   }
   return outages;
+}
+
+/** The periods of the load in which none of these writes was in flight, except short ones. One that lasts to the end is endless. */
+export function unobservedPeriodsOf(writes: readonly AvailabilitySample[], loadEndMs: number): readonly Period[] {
+  const observed = unionOf(writes.map(({ issuedAtMs, endedAtMs }) => ({ fromMs: issuedAtMs, toMs: endedAtMs })));
+  return [0, ...observed.map(({ toMs }) => toMs)]
+    .map((fromMs, i) => ({ fromMs, toMs: observed[i]?.fromMs ?? Infinity }))
+    .filter(({ fromMs, toMs }) => (toMs === Infinity ? loadEndMs : toMs) - fromMs > OUTAGE_RESOLUTION_MS);
 }
 
 /**
@@ -56,7 +71,7 @@ export function outagesFrom(
  */
 export function samplesFromWrites(
   writes: readonly AvailabilitySample[],
-  { events, faults }: OutageContext,
+  { events, faults }: Pick<OutageContext, "events" | "faults">,
   timeoutMs: number,
 ): readonly AvailabilitySample[] {
   const acksMs = writes.flatMap(({ code, endedAtMs }) => (code === null ? endedAtMs : [])).sort((a, b) => a - b);
@@ -138,6 +153,34 @@ function partsOf(
     electMs: elected.atMs - detectedAtMs,
     firstCommitMs: endedAtMs - elected.atMs,
   };
+}
+
+/**
+ * An outage that was still observed when the load ended has no length, and so no bounds.
+ * @param unobserved those between the last successful write before the outage and its end
+ */
+function boundsOf(outage: Outage, unobserved: readonly Period[]): Pick<Outage, "unmeasured"> {
+  const { atMs, rtoMs, detectMs, electMs, firstCommitMs } = outage;
+  const unobservedMsIn = (fromMs: number, toMs: number): number =>
+    lengthOf(unobserved.filter((it) => it.toMs > fromMs && it.toMs <= toMs));
+  if (rtoMs === null) {
+    const last = unobserved.find(({ toMs }) => toMs === Infinity);
+    const lowMs = last && Math.max(0, last.fromMs - atMs - unobservedMsIn(atMs, last.fromMs));
+    return lowMs === undefined ? {} : { unmeasured: { bounds: { rtoMs: [lowMs, null] } } };
+  }
+  if (unobserved.length === 0) {
+    return {};
+  }
+  const beforeMs = unobservedMsIn(-Infinity, atMs);
+  const withinMs = unobservedMsIn(atMs, Infinity);
+  const bounds: Uncertainty = {
+    rtoMs: [rtoMs - withinMs, rtoMs + beforeMs],
+    // The nodes report the times of an election, so only the stages next to it have an unknown end.
+    ...(detectMs !== null && { detectMs: [Math.max(0, detectMs - withinMs), detectMs + beforeMs] }),
+    ...(electMs !== null && detectMs === 0 && { electMs: [electMs, electMs + beforeMs] }),
+    ...(firstCommitMs !== null && { firstCommitMs: [Math.max(0, firstCommitMs - withinMs), firstCommitMs] }),
+  };
+  return { unmeasured: { bounds } };
 }
 
 /**

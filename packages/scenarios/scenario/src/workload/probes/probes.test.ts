@@ -92,7 +92,7 @@ test("availability: a crash of the leader is one outage, split by the election, 
   await timeline.healAll();
   const measurements = await Promise.all(cluster.nodes.map((node) => node.takeFigures({ reset: false })));
   const events = eventsOf(measurements, load.originAtMs);
-  const outages = outagesFrom(probe.samples, { region: "us-east4", events, faults: timeline.faults });
+  const outages = outagesFrom(probe.samples, { region: "us-east4", events, faults: timeline.faults, unobserved: [] });
   expect(outages).toHaveLength(1);
   const { rtoMs, detectMs, electMs, firstCommitMs, fault } = mustExist(outages[0], "the outage");
   expect(fault).toBe("crash");
@@ -111,7 +111,7 @@ test("availability: after a failover to a distant region, the write timeout adap
   await Promise.all([probe.run(load), timeline.run(NEVER)]);
   expect(timeline.faults[0]?.failure).toBeNull();
   expect(probe.samples.slice(-100).map(({ code }) => code)).toEqual(Array.from({ length: 100 }, () => null));
-  const outages = outagesFrom(probe.samples, { region: "us-east4", events: [], faults: timeline.faults });
+  const outages = outagesFrom(probe.samples, { region: "us-east4", events: [], faults: timeline.faults, unobserved: [] });
   expect(outages.at(-1)).toMatchObject({ fault: "move", rtoMs: expect.any(Number) });
 });
 
@@ -134,7 +134,7 @@ test("availability: a slow write fails, unless an explicit timeout allows it", a
   await Promise.all([patient.run(load), hasty.run(load), timeline.run(NEVER)]);
 
   const outagesOf = ({ samples }: AvailabilityProbe) =>
-    outagesFrom(samples, { region: "europe-west3", events: [], faults: timeline.faults }).length;
+    outagesFrom(samples, { region: "europe-west3", events: [], faults: timeline.faults, unobserved: [] }).length;
   expect([outagesOf(patient), outagesOf(hasty)]).toEqual([0, 1]);
 });
 
