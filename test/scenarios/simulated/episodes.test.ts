@@ -251,6 +251,32 @@ test.for([
   expect(renderReportPage(report)).toContain("seen from west");
 });
 
+test("charts: no write is shown as done during an outage, and peak lag says that it includes lost writes", async () => {
+  const regions = [...TOPOLOGY.regions, { region: "north", datacenters: ["north-a"] }];
+  const links = [...TOPOLOGY.links, ...["west", "east"].map((a) => ({ a, b: "north", rttMs: 150 }))];
+  const timeline = [
+    { at: "1s", for: "8s", fault: { kind: "partition", a: "west" } },
+    { at: "1.3s", for: "8s", fault: { kind: "kill", target: "west" } },
+    { at: "2s", fault: { kind: "failover", to: "east", force: true } },
+  ];
+  const workloads = [WRITES, { ...WRITES, clientRegion: "east" }];
+  const scenario = { name: "test", duration: "12s", regionLease: "2s", workloads, timeline };
+  const report = await runText(JSON.stringify(scenario), { ...TOPOLOGY, regions, links });
+  const { bucketMs, completions = [] } = report.series;
+  const { atMs = 0, rtoMs = 0 } = report.otherOutages?.[0] ?? {};
+  const points = completions.find(({ region }) => region === "west")?.points ?? [];
+  const during = points.filter((it) => it.atMs >= atMs && it.atMs + bucketMs <= atMs + Number(rtoMs));
+  expect(rtoMs).toBeGreaterThan(7_000);
+  expect(during.filter(({ succeeded }) => succeeded > 0)).toEqual([]);
+  // The line falls to zero when the outage begins, and the first write times out after 5 s.
+  expect(during[0]?.atMs).toBeLessThan(atMs + bucketMs);
+  expect(during.find(({ failed }) => failed > 0)?.atMs).toBeGreaterThan(atMs + 5_000 - bucketMs);
+  expect(answerText(report)[0]).toContain("north had no writers");
+  const page = renderReportPage(report);
+  expect(page).not.toContain("series.clients");
+  expect(page).toMatch(/peak lag, including lost writes.*replication lag, without lost writes/s);
+});
+
 test("episodes: what lasts until the end has not recovered", async () => {
   const report = await run({ duration: "3s", timeline: [{ at: "1s", fault: { kind: "partition", a: "east" } }] });
   expect(answerText(report)[0]).toMatch(

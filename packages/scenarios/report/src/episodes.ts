@@ -87,6 +87,10 @@ export function periodOfBacklog({ fromMs, toMs }: RegionBacklog): Period {
   return { fromMs, toMs: toMs ?? Infinity };
 }
 
+export function hasLostWrites({ certificate }: FailoverRow): boolean {
+  return certificate !== null && certificate.entries > 0 && certificate.commits !== 0;
+}
+
 function partsOf(report: Report): readonly Part[] {
   const {
     faults,
@@ -124,9 +128,7 @@ function partsOf(report: Report): readonly Part[] {
     ),
     ...parts(
       "losses",
-      failovers.filter(
-        ({ certificate }) => certificate !== null && certificate.entries > 0 && certificate.commits !== 0,
-      ),
+      failovers.filter(hasLostWrites),
       ({ atMs }) => ({ fromMs: atMs, toMs: atMs }),
     ),
     ...parts("outages", [...outages, ...otherOutages], periodOfOutage),

@@ -13,7 +13,7 @@ const clientPoint = z
     failed: countOf,
     /** Calls that failed within a script's functions, which may have handled that. Absent if there are none. */
     failedCalls: countOf.optional(),
-    /** Percentiles of the operations that ended in this bucket; null if there were none. */
+    /** Percentiles of the operations of this bucket; null if there were none. */
     writeMsP50: ms.nullable(),
     writeMsP99: ms.nullable(),
     strongReadMsP50: ms.nullable(),
@@ -23,6 +23,10 @@ const clientPoint = z
   })
   .readonly();
 export type ClientPoint = z.output<typeof clientPoint>;
+
+const clientsSchema = z
+  .array(z.strictObject({ region: z.string(), points: z.array(clientPoint).readonly() }).readonly())
+  .readonly();
 
 const replicaPoint = z
   .strictObject({
@@ -59,9 +63,13 @@ export const seriesSchema = z
      * phase.
      */
     bucketMs: ms,
-    clients: z
-      .array(z.strictObject({ region: z.string(), points: z.array(clientPoint).readonly() }).readonly())
-      .readonly(),
+    /** An operation counts when it was due, as in the metrics. That attributes it to its phase and to its fault. */
+    clients: clientsSchema,
+    /**
+     * The same operations when they ended, for the charts. A period in which none did has an empty point at either end. Absent from a
+     * sampled run, and from the reports of earlier releases.
+     */
+    completions: clientsSchema.optional(),
     replicas: z
       .array(z.strictObject({ datacenter: z.string(), points: z.array(replicaPoint).readonly() }).readonly())
       .readonly(),

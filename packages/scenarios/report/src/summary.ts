@@ -5,6 +5,7 @@ import { placeOf } from "@kvorum/wan";
 import { isAmongFailures } from "./caveats.ts";
 import { countText, percentText, resultText } from "./cells.ts";
 import { Citations } from "./citations.ts";
+import { hasLostWrites } from "./episodes.ts";
 import { lostFunctionsText } from "./functions.ts";
 import { regionOf } from "./metrics.ts";
 import { momentText } from "./moments.ts";
@@ -17,6 +18,9 @@ import type { FailoverRow, Outage, Recovery, StaleGroup, WorkloadRow } from "./t
 import { formatPeak, formatRange, isInformative, rangeOf, type UncertainRow, withMargin } from "./uncertainty.ts";
 
 const RESOURCES = { cpu: "CPU", disk: "disk" } as const;
+
+/** A lost write counts in peak lag until the failover discards it. It never arrives, so it has no replication lag. */
+export const WITH_LOST_WRITES = "including lost writes";
 
 /** One line: whether the run did what its scenario expects, and how many operations failed. */
 export function verdictOf(report: Report): string {
@@ -259,7 +263,8 @@ function recoveryLine(report: Report, recovery: Recovery): string {
   const size = risk?.bytes == null ? "" : `, ${withMargin(recovery, "peakExposure.bytes", risk.bytes, formatBytes)}`;
   const lacked =
     risk === null ? "" : `, lacked ${countIn(recovery, "peakExposure.entries", risk.entries)} entries${size}`;
-  return `${region} ${caughtUp}: peak lag ${withMargin(recovery, "peakLagMs", peakLagMs, formatMs)}${lacked}; ${neededSnapshot ? "needed a" : "no"} snapshot`;
+  const scope = report.failovers.some(hasLostWrites) ? ` ${WITH_LOST_WRITES}` : "";
+  return `${region} ${caughtUp}: peak lag ${withMargin(recovery, "peakLagMs", peakLagMs, formatMs)}${scope}${lacked}; ${neededSnapshot ? "needed a" : "no"} snapshot`;
 }
 
 function catchUpText(recovery: Recovery, fault: string): string {

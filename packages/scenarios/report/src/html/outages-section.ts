@@ -2,9 +2,10 @@
 
 import { formatBytes } from "@kvorum/base";
 import { type Markup, markup, ScrollArea } from "@kvorum/drawing";
+import { hasLostWrites } from "../episodes.ts";
 import { outageLengthText } from "../outage-text.ts";
 import type { Report } from "../report.ts";
-import { faultTitle, notableRecoveries } from "../summary.ts";
+import { faultTitle, notableRecoveries, WITH_LOST_WRITES } from "../summary.ts";
 import type { FailoverRow, Outage, Recovery } from "../trace-schema.ts";
 import { count, duration, metricValue, moment } from "./metric.ts";
 
@@ -113,11 +114,11 @@ export function recoveriesSection(report: Report): Markup | null {
   return markup`${ScrollArea({
     name: "Recovery by fault and region",
     children: markup`<table>
-<thead><tr><th>Region</th><th>fault</th><th>time to catch up</th><th>peak lag</th><th>entries lacked</th><th>data lacked</th><th>snapshot</th></tr></thead>
+<thead><tr><th>Region</th><th>fault</th><th>time to catch up</th><th>peak lag${report.failovers.some(hasLostWrites) ? `, ${WITH_LOST_WRITES}` : ""}</th><th>entries lacked</th><th>data lacked</th><th>snapshot</th></tr></thead>
 <tbody>${rows}</tbody>
 </table>`,
   })}
-<p class="note">The time to catch up counts from the end of the fault until the lag of the region's slowest datacenter is back to normal. Peak lag is that datacenter's. What the region lacked was committed and on none of its disks; another region may have had it.</p>`;
+<p class="note">The time to catch up counts from the end of the fault until the lag of the region's slowest datacenter is back to normal. Peak lag is the age of the oldest write that this datacenter lacked, even one that a failover then discarded. What the region lacked was committed and on none of its disks; another region may have had it.</p>`;
 }
 
 function catchUpCell(catchUpMs: number | null, path: string): Markup | string {

@@ -4,6 +4,7 @@ import { formatMs } from "@kvorum/base";
 import { type Markup, markup, regionClass, ScrollArea } from "@kvorum/drawing";
 import { legendOf } from "../caveats.ts";
 import { markedText, NOT_MEASURED, resultText } from "../cells.ts";
+import { hasLostWrites } from "../episodes.ts";
 import { PERCENTILES } from "../metrics.ts";
 import { isMeasured, REGION_METRICS } from "../region-metrics.ts";
 import type { RegionMetrics } from "../region-schema.ts";
@@ -62,7 +63,8 @@ function metricsTable(report: Report, { name, rows, path, phase }: MetricsTable,
   const bodies = rows.map(({ region, staleReads, operations }, i) => {
     const find = (metric: string): Result | undefined => findResult(report, metric, { region, phase });
     const at = `${path}[${i}]`;
-    const distributions = REGION_METRICS.flatMap(({ name: metric, heading }) => {
+    const distributions = REGION_METRICS.flatMap(({ name: metric, heading: own, endsAt }) => {
+      const heading = endsAt !== null && report.failovers.some(hasLostWrites) ? `${own}, without lost writes` : own;
       const results = PERCENTILES.flatMap((it) => find(`${metric}.${it}`) ?? []);
       shown.push(...results);
       const cells = PERCENTILES.map((percentile) => {

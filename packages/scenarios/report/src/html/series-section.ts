@@ -153,12 +153,13 @@ function legend(series: readonly TimeSeries[]): Markup {
 }
 
 function clientCharts(report: Report): readonly Chart[] {
-  const { bucketMs } = report.series;
+  const { bucketMs, completions } = report.series;
+  const when = completions === undefined ? "when they were due" : "when they ended";
   const hasFailures = report.series.clients.some(({ points }) => points.some(({ failed }) => failed > 0));
   const perSecond = (count: number): number => (count * 1_000) / bucketMs;
   const latencies = Object.values(LATENCIES).map(({ heading, p50, p99 }) => ({
     heading,
-    note: `p50 and, dotted, p99 of every ${formatMs(bucketMs)}.${hasFailures ? ` A failure counts as ${formatExactMs(TIMEOUT_MS_DEFAULT)}.` : ""}`,
+    note: `p50 and, dotted, p99 of every ${formatMs(bucketMs)}, counted ${when}.${hasFailures ? ` A failure counts as ${formatExactMs(TIMEOUT_MS_DEFAULT)}.` : ""}`,
     unit: "ms",
     scale: "logarithmic" as const,
     series: [
@@ -170,7 +171,7 @@ function clientCharts(report: Report): readonly Chart[] {
     ...latencies,
     {
       heading: "Operations",
-      note: "completed per second.",
+      note: `that succeeded, per second, counted ${when}.`,
       unit: "per second",
       scale: "linear",
       series: clientSeries(report, { what: "", line: "line-1", pointValue: ({ succeeded }) => perSecond(succeeded) }),
@@ -179,7 +180,7 @@ function clientCharts(report: Report): readonly Chart[] {
       ? [
           {
             heading: "Failures",
-            note: "per second.",
+            note: `per second, counted ${when}.`,
             unit: "per second",
             scale: "linear" as const,
             series: clientSeries(report, { what: "", line: "line-1", pointValue: ({ failed }) => perSecond(failed) }),
@@ -197,10 +198,11 @@ interface ClientSeriesOptions {
 }
 
 function clientSeries(report: Report, { what, line, pointValue }: ClientSeriesOptions): readonly TimeSeries[] {
-  return report.series.clients.map(({ region, points }, i) => ({
+  const { clients, completions } = report.series;
+  return (completions ?? clients).map(({ region, points }, i) => ({
     label: `${region} ${what}`.trimEnd(),
     className: `${regionClass(coloredRegions(report), region)} ${line}`,
-    path: `series.clients[${i}].points`,
+    path: `series.${completions ? "completions" : "clients"}[${i}].points`,
     points: points.map((point) => [point.atMs, pointValue(point)] as const),
   }));
 }
@@ -347,7 +349,7 @@ function endOfRunMs({ phases, faults, series }: Report): number {
     1,
     ...phases.map(({ toMs }) => toMs),
     ...faults.map(({ atMs, endedAtMs }) => endedAtMs ?? atMs),
-    ...pointsOf(series.clients).map((atMs) => atMs + series.bucketMs),
+    ...pointsOf(series.completions ?? series.clients).map((atMs) => atMs + series.bucketMs),
     ...pointsOf(series.replicas),
     ...pointsOf(series.exposure),
   );

@@ -41,9 +41,19 @@ export class ClientSeries {
     }
   }
 
-  /** In the order of time; buckets in which nothing was due are left out. */
+  /** In the order of time; empty buckets are left out. */
   get points(): readonly ClientPoint[] {
     return this.#pointsWithin(0);
+  }
+
+  /** With the first and the last of the empty buckets between two points, so that no line is drawn across them. */
+  get pointsWithGaps(): readonly ClientPoint[] {
+    return this.points.flatMap((point, i, all) => {
+      const first = (all[i - 1]?.atMs ?? Infinity) / this.#bucketMs + 1;
+      const last = point.atMs / this.#bucketMs - 1;
+      const empty = first > last ? [] : [...new Set([first, last])];
+      return [...empty.map((number) => this.#pointOf(number, createBucket())), point];
+    });
   }
 
   /** For progress reports. The counts are exact, but the percentiles may leave out the latest few operations. */

@@ -44,6 +44,9 @@ export interface RunRecorderOptions {
   readonly hasFunctions?: boolean;
 }
 
+/** A region's operations by the time at which they were due, and at which they ended. */
+type RegionSeries = Readonly<Record<"due" | "ended", ClientSeries>>;
+
 /** A probe that a region has seen, or that the run has stopped waiting for. Times are by the run's clock. */
 interface ProbeResult {
   readonly ackedAtMs: number;
@@ -75,7 +78,7 @@ export class RunRecorder {
   readonly #bucketMs: number;
   readonly #total = new Map<Region, RegionRecorder>();
   readonly #byPhase: ReadonlyMap<string, Map<Region, RegionRecorder>>;
-  readonly #series = new Map<Region, ClientSeries>();
+  readonly #series = new Map<Region, RegionSeries>();
   #originAtMs = 0;
 
   #delaysMs: ReadonlyMap<string, number> = new Map();
@@ -105,8 +108,11 @@ export class RunRecorder {
     return [...this.#total.values()];
   }
 
-  seriesOf(region: Region): ClientSeries {
-    const series = this.#series.get(region) ?? new ClientSeries(this.#bucketMs);
+  seriesOf(region: Region): RegionSeries {
+    const series = this.#series.get(region) ?? {
+      due: new ClientSeries(this.#bucketMs),
+      ended: new ClientSeries(this.#bucketMs),
+    };
     this.#series.set(region, series);
     return series;
   }
@@ -143,23 +149,26 @@ export class RunRecorder {
   /** For the charts, the episodes and the outages. */
   addToSeries(recording: Recording): void {
     const { region, kind, intendedAtMs, endedAtMs, code, operations } = recording;
-    const series = this.seriesOf(region);
-    const atMs = intendedAtMs - this.#originAtMs;
     // Outages and episodes are found here, so a script's own mistake must not count as a failure of the cluster.
     const isOwnFailure = code === "function_failed" || code === INVALID_CALL;
     if (code !== null && !isOwnFailure && (kind === "write" || kind === "transaction")) {
       this.failedWrites.push({ region, sentAtMs: intendedAtMs, failedAtMs: endedAtMs, code });
     }
-    if (kind !== null) {
-      series.addLatency(kind, { atMs, durationMs: durationMsOf(recording) });
-    }
-    if (code === null) {
-      series.count("succeeded", atMs, operations);
-    } else if (operations === 0) {
-      series.count("failedCalls", atMs, 1);
-    } else if (!isOwnFailure) {
-      series.count("failed", atMs, operations);
-    }
+    const addTo = (series: ClientSeries, atMs: number): void => {
+      if (kind !== null) {
+        series.addLatency(kind, { atMs, durationMs: durationMsOf(recording) });
+      }
+      if (code === null) {
+        series.count("succeeded", atMs, operations);
+      } else if (operations === 0) {
+        series.count("failedCalls", atMs, 1);
+      } else if (!isOwnFailure) {
+        series.count("failed", atMs, operations);
+      }
+    };
+    const { due, ended } = this.seriesOf(region);
+    addTo(due, intendedAtMs - this.#originAtMs);
+    addTo(ended, endedAtMs - this.#originAtMs);
   }
 
   /** For the latencies and counts that expectations name. */

@@ -208,7 +208,7 @@ export class FunctionRunner implements FunctionPort {
     const sample = { region: record.region, kind: null, intendedAtMs, endedAtMs };
     operation.end(endedAtMs, "failed");
     if (outcome === "succeeded") {
-      recorder.record({ ...sample, code: null, operations: -1 });
+      recorder.record({ ...sample, endedAtMs: intendedAtMs + operation.durationMs, code: null, operations: -1 });
     }
     if (outcome !== "failed") {
       recorder.failed(sample, operation.errorCode ?? "function_failed");
