@@ -125,7 +125,10 @@ test("episodes: a killed leader's outage is reported without a probe, and recove
 test("episodes: the outage of a region that writes rarely is a lower bound in every format", async () => {
   const timeline = [{ at: "2s", for: "10s", fault: { kind: "kill", target: "west" } }];
   const report = await run({ duration: "20s", timeline }, { clientRegion: "east", ratePerSecond: 0.17 });
-  const [, length = ""] = /^Writes from east were unavailable for (at least \d+ ms) \(first seen at 5\.88 s\)/.exec(answerText(report)[0] ?? "") ?? [];
+  const [, length = ""] =
+    /^Writes from east were unavailable for (at least \d+ ms) \(first seen at 5\.88 s\)/.exec(
+      answerText(report)[0] ?? "",
+    ) ?? [];
   expect(answerText(report)[0]).toContain("East wrote too rarely for exact times");
   expect(renderMarkdown(report)).toContain(`no write for ${length} from`);
   expect(renderReportPage(report)).toContain(`<strong>${length}</strong>`);

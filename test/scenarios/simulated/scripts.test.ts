@@ -236,7 +236,7 @@ test("functions: a row per name and region has the whole latency and the round t
   expect(formatReportTable(report, { color: false, width: 100, details: false })).toMatch(
     /checkout +asia-southeast1 +rush +30 +66\d ms/,
   );
-  expect(report.answer?.[0]?.text).toMatch(
+  expect(report.answer?.[1]?.text).toMatch(
     /^From Singapore, checkout takes 66\d ms, with 3 round trips to the primary region\./,
   );
   expect(summarizeSeeds([report]).figures).toContainEqual(
@@ -292,7 +292,8 @@ test("functions: an exception fails one operation, is shown as text with its lin
       /^function checkout: it succeeds: 4 operations .*test\.ts:\d+: RangeError.*{ metric: "function.failed", workload: "checkout", atMost: 4 }$/,
     ),
   ]);
-  expect(report.answer?.[0]?.text).toMatch(/^From Singapore, 4 of 20 checkout operations failed/);
+  expect(report.answer?.[0]?.text).toMatch(/^The check "function checkout: it succeeds" failed in Singapore from \d/);
+  expect(report.answer?.[1]?.text).toMatch(/^From Singapore, 4 of 20 checkout operations failed/);
   for (const text of [renderReportPage(report), renderMarkdown(report)]) {
     expect(text).toContain("no stock");
     expect(text).not.toContain("<b>no");

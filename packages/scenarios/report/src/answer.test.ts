@@ -12,6 +12,7 @@ const NONE = { count: 0, min: 0, p50: 0, p90: 0, p99: 0, p999: 0, max: 0 };
 const NO_READS = { ...VIRGINIA.staleReads, reads: 0, stale: 0 };
 const CALM: Report = {
   ...SAMPLE_REPORT,
+  checks: [],
   faults: [],
   outages: [],
   failovers: [],
@@ -35,13 +36,35 @@ test("answerOf: a steady run leads with the reads of the farthest region, and wi
 });
 
 test("answerOf: lost writes come first, then other episodes, then what a failover changed", () => {
-  expect(textOf(SAMPLE_REPORT)).toEqual([
+  expect(textOf({ ...SAMPLE_REPORT, checks: [] })).toEqual([
     "3 acknowledged writes were lost, all listed in the failover's certificate. Writes from Los Angeles were unavailable from 16.02 s until the end.",
     expect.stringMatching(
       /^Writes from Los Angeles were unavailable for 4170 ms, from 9.13 s to 13.30 s, during the crash of us-east4-a\./,
     ),
     "Singapore is now the primary region.",
   ]);
+});
+
+test("answerOf: failed checks come before everything, and those that may explain the others first", () => {
+  const names = [
+    "a writeMs p99 < 1 ms",
+    "b writeMs p99 < 1 ms",
+    "function order: no assertion failed",
+    "script: setup",
+  ];
+  const violation = {
+    metric: "writeMs",
+    regions: ["us-east4"],
+    fromMs: 9_200,
+    toMs: null,
+    faults: [],
+    hasOthers: true,
+  };
+  const checks = names.map((name, i) => ({ name, ok: false, detail: "why", ...(i === 0 && { violation }) }));
+  expect(textOf({ ...SAMPLE_REPORT, checks })[0]).toBe(
+    'The check "script: setup" failed: why. The check "function order" failed. The check "a writeMs p99 < 1 ms" failed in Virginia ' +
+      "from 9.20 s until the end, while no fault was active, and at other times. 1 more check failed.",
+  );
 });
 
 test("answerOf: without a failover, a region that cannot write is told from those that can", () => {

@@ -1,5 +1,5 @@
-// What every format says first: what the loss of a region cost, failed functions, the times above a threshold that the scenario asks for, and a run's other
-// episodes, or else what its clients typically saw.
+// What every format says first: the failed checks, what the loss of a region cost, failed functions, the times above a threshold that the scenario
+// asks for, and a run's other episodes, or else what its clients typically saw.
 
 import { formatCount, formatExactMs, formatList, formatNumber } from "@kvorum/base";
 import { describeDelays, placeOf } from "@kvorum/wan";
@@ -9,6 +9,7 @@ import { resultText } from "./cells.ts";
 import { Citations } from "./citations.ts";
 import { type EpisodeText, episodeText } from "./episode-text.ts";
 import { type Episode, episodesOf } from "./episodes.ts";
+import { failedChecksParagraphs } from "./failed-checks.ts";
 import { failedFunctionsParagraphs } from "./functions.ts";
 import { EPISODES_SHOWN_MAX } from "./limits.ts";
 import { comparedPhasesOf, mediansOf } from "./medians.ts";
@@ -46,7 +47,7 @@ export function answerOf(report: Report, { isComplete }: { readonly isComplete: 
     value ? { name: "replicationDelayMs", region, value } : [],
   );
   const caveat = [...describeDelays(regions), ...conditionSentences(report), ...(busy ? [busy] : [])].join(" ");
-  const paragraphs = paragraphsOf(report, isComplete);
+  const paragraphs = [...failedChecksParagraphs(report, isComplete), ...paragraphsOf(report, isComplete)];
   const [first = { headline: "", detail: "", results: [] }, ...others] = paragraphs;
   return caveat === "" ? paragraphs : [{ ...first, caveat, results: [...delays, ...first.results] }, ...others];
 }
@@ -76,7 +77,6 @@ function paragraphsOf(report: Report, isComplete: boolean): readonly Paragraph[]
   const leading = [
     ...unexplainedLoss(report, episodes),
     ...described.filter(({ episode }) => losesRegion(episode)),
-    ...failedHookParagraphs(report),
     ...failedFunctionsParagraphs(report),
     // Expectations that differ only in their bound have the same result.
     ...[...new Map((report.timesAbove ?? []).map((row) => [JSON.stringify(row), row])).values()]
@@ -120,13 +120,6 @@ function latencySentences(report: Report, episodes: readonly Episode[], cite: Ci
 /** False if only a part of a region was behind. */
 function affectsClients({ outages, failures, slowdowns, backlogs, overloads }: Episode): boolean {
   return outages.length + failures.length + slowdowns.length + backlogs.length + overloads.length > 0;
-}
-
-/** A teardown asserts what must be true of the data, so its failure is worse than that of an operation. */
-function failedHookParagraphs({ checks }: Report): readonly Paragraph[] {
-  return ["setup", "teardown"]
-    .filter((hook) => checks.some(({ name, ok }) => name === `script: ${hook}` && !ok))
-    .map((hook) => ({ headline: `The script's ${hook} failed; its check has the cause.`, detail: "", results: [] }));
 }
 
 /** A loss without a forced failover has no time, since the run finds it only at its end. */

@@ -14,5 +14,6 @@ export function builtInTopicOf(name: string): string | undefined {
 }
 
 export function checkTitle(name: string): string {
-  return TITLES.get(name) ?? name;
+  // Beside a mark of failure, "no assertion failed" would read as its opposite. The detail counts the failed assertions.
+  return TITLES.get(name) ?? name.replace(/: no assertion failed$/, "");
 }

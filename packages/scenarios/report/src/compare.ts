@@ -9,8 +9,6 @@
 // A busy machine, which slows all samples, is not accounted for:
 // confirm a live result with a second run.
 
-import { outageLengthText } from "./outage-text.ts";
-import { formatMs } from "@kvorum/base";
 import type { Distribution } from "@kvorum/measurements";
 import { type Bounds, boundsOf, type Curve, wilsonBounds } from "./bounds.ts";
 import { isAmongFailures } from "./caveats.ts";
@@ -18,13 +16,14 @@ import { resultText } from "./cells.ts";
 import type { Cdf } from "./distribution-schema.ts";
 import type { FunctionRow } from "./function-schema.ts";
 import { COMPARED_SAMPLES_MIN, DISTURBANCE_MS, LINK_TOLERANCE_FRACTION, LINK_TOLERANCE_MS } from "./limits.ts";
+import { outageLengthText } from "./outage-text.ts";
 import { distributionOf, isMeasured, REGION_METRICS } from "./region-metrics.ts";
 import type { RegionRow } from "./region-schema.ts";
 import { type Check, outcomeOf, type Report, runVerdictOf, type Verdict } from "./report.ts";
 import { findResult, type Result } from "./results.ts";
 import type { RouteRow } from "./route-schema.ts";
 import { type TwoSampleDistance, twoSampleDistance } from "./two-sample-distance.ts";
-import { scaled, withMargin } from "./uncertainty.ts";
+import { scaled } from "./uncertainty.ts";
 
 export interface PercentileComparison {
   readonly a: number;

@@ -23,7 +23,7 @@ import { formatEnds, periodOfAll, periodText } from "./period-text.ts";
 import type { Report, Saturation } from "./report.ts";
 import { findResult } from "./results.ts";
 import type { ExposurePoint } from "./series-schema.ts";
-import { resourceOf, WITH_LOST_WRITES } from "./summary.ts";
+import { resourceOf } from "./summary.ts";
 import type { FaultRow, RegionBacklog } from "./trace-schema.ts";
 import { exactly, formatPeak, formatRange, isInformative, largest, rangeOf, total, UNKNOWN } from "./uncertainty.ts";
 
@@ -167,7 +167,9 @@ function failureClauses({ failures, forcedFailovers, outages, cite }: CitedEpiso
       // The buckets of the series would date the outages of these regions a second time, and less exactly.
       const isDated =
         forcedFailovers.length > 0 && regions.every((region) => outages.some((it) => it.region === region));
-      const when = isDated ? "" : ` (due ${failedPeriodText(cite.period("failures", periodOfAll(all), scope), report)})`;
+      const when = isDated
+        ? ""
+        : ` (due ${failedPeriodText(cite.period("failures", periodOfAll(all), scope), report)})`;
       const code = codes.length === 1 ? ` with ${codes[0]}` : "";
       return `${report.scale === undefined ? "" : "about "}${countText(count, "operation")} in ${formatList(regions.map(placeOf))} failed${code}${when}`;
     });
@@ -220,7 +222,7 @@ function backlogClauses({ backlogs, losses, cite }: CitedEpisode, report: Report
     formatPeak(cite.range("backlog.peakLagMs", it.peak, { region: it.region }), formatMs);
   const more = losses.length > 0 ? "" : formatList(others.map((it) => `${placeOf(it.region)} by ${peakText(it)}`));
   return [
-    `${placeOf(region)} fell behind ${times}${periodText(period, report)}, by ${peakText(worst)}${losses.length > 0 ? `, ${WITH_LOST_WRITES}` : ""}${more && ` (${more})`}`,
+    `${placeOf(region)} fell behind ${times}${periodText(period, report)}, by ${peakText(worst)}${more && ` (${more})`}`,
   ];
 }
 

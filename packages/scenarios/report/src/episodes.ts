@@ -2,7 +2,7 @@
 import { sumOf } from "@kvorum/base";
 import { replicationDelayMsOf } from "@kvorum/wan";
 import { EPISODE_DELAY_MS_MAX, EPISODE_LAG_MS_MIN } from "./limits.ts";
-import type { Report, Saturation } from "./report.ts";
+import { failedChecksOf, type Report, type Saturation } from "./report.ts";
 import type { ClientPoint } from "./series-schema.ts";
 import { type Slowdown, slowdownsOf } from "./slowdowns.ts";
 import type { FailoverRow, FaultRow, Outage, Recovery, RegionBacklog } from "./trace-schema.ts";
@@ -41,7 +41,7 @@ type Part = Period & { readonly kind: keyof Parts; readonly row: Parts[keyof Par
 /** These parts are what was done to the cluster, and the others what came of it. */
 const CAUSES: readonly Part["kind"][] = ["faults", "forcedFailovers"];
 
-/** The worst first: lost writes, then the loss of a region, then what had not recovered, then by how long clients or data were affected. */
+/** The worst first: lost writes, then the loss of a region, then what failed a check, then what had not recovered, then by how long clients or data were affected. */
 export function episodesOf(report: Report): readonly Episode[] {
   const groups: { toMs: number; readonly parts: Part[] }[] = [];
   for (const part of partsOf(report).toSorted((a, b) => a.fromMs - b.fromMs)) {
@@ -53,6 +53,10 @@ export function episodesOf(report: Report): readonly Episode[] {
       groups.push({ toMs: part.toMs, parts: [part] });
     }
   }
+  const failing = failedChecksOf(report).flatMap(
+    ({ violation }) => violation?.faults.map((i) => report.faults[i]) ?? [],
+  );
+  const failedCheck = ({ faults }: Episode): number => Number(faults.some((fault) => failing.includes(fault)));
   return groups
     .filter(({ parts }) => parts.some(({ kind }) => !CAUSES.includes(kind)))
     .map(({ parts }) => episodeOf(parts))
@@ -60,6 +64,7 @@ export function episodesOf(report: Report): readonly Episode[] {
       (a, b) =>
         b.losses.length - a.losses.length ||
         b.forcedFailovers.length - a.forcedFailovers.length ||
+        failedCheck(b) - failedCheck(a) ||
         Number(b.toMs === Infinity) - Number(a.toMs === Infinity) ||
         harmMsOf(b, report) - harmMsOf(a, report) ||
         replicaLagMsOf(b) - replicaLagMsOf(a),
@@ -126,11 +131,7 @@ function partsOf(report: Report): readonly Part[] {
       failovers.filter(({ forced }) => forced),
       ({ atMs }) => ({ fromMs: atMs, toMs: atMs }),
     ),
-    ...parts(
-      "losses",
-      failovers.filter(hasLostWrites),
-      ({ atMs }) => ({ fromMs: atMs, toMs: atMs }),
-    ),
+    ...parts("losses", failovers.filter(hasLostWrites), ({ atMs }) => ({ fromMs: atMs, toMs: atMs })),
     ...parts("outages", [...outages, ...otherOutages], periodOfOutage),
     ...parts("failures", failuresOf(report), (period) => period).filter(isRecorded),
     ...parts("slowdowns", slowdownsOf(report), (period) => period).filter(isRecorded),

@@ -5,7 +5,7 @@ export { formatOf, percentText } from "./cells.ts";
 export { checkTitle } from "./check-title.ts";
 export { type Comparison, compareReports } from "./compare.ts";
 export type { Cdf } from "./distribution-schema.ts";
-export { episodesOf } from "./episodes.ts";
+export { episodesOf, periodOfOutage } from "./episodes.ts";
 export { faultText } from "./faults-text.ts";
 export type {
   FunctionException,
@@ -18,7 +18,7 @@ export type {
 export { regionMap } from "./html/map-section.ts";
 export { renderReportPage } from "./html/report-page.ts";
 export { REPORT_STYLE } from "./html/style.ts";
-export { EPISODE_LAG_MS_MIN, SAMPLE_MS_LIVE, SAMPLE_MS_SIM, SATURATION } from "./limits.ts";
+export { EPISODE_DELAY_MS_MAX, EPISODE_LAG_MS_MIN, SAMPLE_MS_LIVE, SAMPLE_MS_SIM, SATURATION } from "./limits.ts";
 export { isLinkAsConfigured, isLinkReal, linkToleranceMs, linkToleranceText } from "./links.ts";
 export { renderMarkdown } from "./markdown.ts";
 export { type Metric, metricOf } from "./metric-of.ts";
@@ -59,7 +59,6 @@ export {
   type Saturation,
   type Scheduling,
   type Verdict,
-  withVerdicts,
   worstVerdict,
 } from "./report.ts";
 export type { ReportPaths } from "./report-paths.ts";
@@ -78,8 +77,10 @@ export type {
   RegionBacklog,
   StaleExample,
   StaleGroup,
+  Violation,
   WorkloadRow,
 } from "./trace-schema.ts";
 export { type TwoSampleDistance, twoSampleDistance } from "./two-sample-distance.ts";
 export { combine, exactly, formatRange, rangeOf, type Uncertainty, withMargin } from "./uncertainty.ts";
+export { withVerdicts } from "./with-verdicts.ts";
 export { writeReport } from "./write-report.ts";

@@ -37,6 +37,8 @@ export const SAMPLE_MS_LIVE = 250;
 export const SAMPLE_MS_SIM = 100;
 /** Episodes, or changes between phases, that fit on the first screen. The details have all episodes. */
 export const EPISODES_SHOWN_MAX = 3;
+/** Failed checks that the first paragraph of the first screen names. Each takes about two lines. */
+export const FAILED_CHECKS_SHOWN_MAX = 3;
 /**
  * When runs with faults are compared, samples closer than this count as one, in ms. With this value, one in twenty
  * pairs of seeds of the library's scenarios is reported as different.

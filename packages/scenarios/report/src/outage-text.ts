@@ -59,7 +59,10 @@ export function outageLengthText(outage: Outage): string | null {
 }
 
 /** Why a region has no exact outage, or after a forced failover none at all. */
-export function unobservedClauses({ outages, forcedFailovers }: Episode, { topology, writingRegions }: Report): readonly string[] {
+export function unobservedClauses(
+  { outages, forcedFailovers }: Episode,
+  { topology, writingRegions }: Report,
+): readonly string[] {
   const placesOf = (rows: readonly { readonly region: string }[]): string =>
     formatList([...new Set(rows.map(({ region }) => placeOf(region)))]);
   const quiet = outages.filter(({ unmeasured }) => unmeasured !== undefined);

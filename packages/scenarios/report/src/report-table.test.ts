@@ -17,7 +17,9 @@ function cellsOf(text: string, start: string): readonly string[] {
 }
 
 test("formatReportTable: the answer comes first, then the medians of each phase, then the checks", () => {
-  expect(briefOf()).toMatch(/^3 acknowledged writes were lost.*medians by phase +calm +cable cut\n.*✓ /s);
+  expect(briefOf()).toMatch(
+    /^The check "links: .*\n3 acknowledged writes were lost.*medians by phase +calm +cable cut\n.*✓ /s,
+  );
   expect(cellsOf(briefOf(), "asia-southeast1 ")).toEqual(["write", "229 ms", "431 ms"]);
 });
 

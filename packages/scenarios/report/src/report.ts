@@ -2,6 +2,7 @@
 
 import { ROUND_TRIP_ORIGINS } from "@kvorum/wan";
 import { z } from "zod";
+import { builtInTopicOf } from "./check-title.ts";
 import { answerSchema } from "./citations.ts";
 import { countOf, distributionSchema, ms } from "./distribution-schema.ts";
 import {
@@ -24,6 +25,7 @@ import {
   recoverySchema,
   spaceTimeSchema,
   staleGroupSchema,
+  violationSchema,
   workloadRowSchema,
 } from "./trace-schema.ts";
 import { rangesSchema, uncertaintyField } from "./uncertainty.ts";
@@ -110,6 +112,8 @@ const checkSchema = z
     detail: z.string(),
     /** Why the run could not decide the check. Unless it is `ok`, that failed the run. */
     notJudged: z.string().optional(),
+    /** Of a failed check. Absent if its metric has no time, and from the reports of earlier releases. */
+    violation: violationSchema.optional(),
     /** For programs. Absent from the reports of earlier releases, so readers use `outcomeOf`. */
     verdict: verdictSchema.optional(),
   })
@@ -395,31 +399,19 @@ export function isReportOk(report: Report): boolean {
   return report.checks.every((check) => check.ok);
 }
 
+/** The built-in checks first, then those of a script's code: their failure can be why an expectation failed. */
+export function failedChecksOf({ checks }: Pick<Report, "checks">): readonly Check[] {
+  const rankOf = ({ name }: Check): number =>
+    [builtInTopicOf(name) !== undefined, name.startsWith("script: "), /^(function|job) /.test(name), true].indexOf(
+      true,
+    );
+  return checks.filter(({ ok }) => !ok).sort((a, b) => rankOf(a) - rankOf(b));
+}
+
 export function worstVerdict(verdicts: readonly Verdict[]): Verdict {
   return (["failed", "inconclusive"] as const).find((it) => verdicts.includes(it)) ?? "passed";
 }
 
 export function runVerdictOf({ checks }: Pick<Report, "checks">): Verdict {
   return worstVerdict(checks.map(outcomeOf));
-}
-
-/** Sets the verdicts of a run and of its checks. If `isStrict`, an inconclusive check fails. */
-export function withVerdicts(report: Report, { isStrict }: { readonly isStrict: boolean }): Report {
-  const checks = report.checks.map(
-    (check): Check =>
-      isStrict && outcomeOf(check) === "inconclusive"
-        ? {
-            name: check.name,
-            ok: false,
-            detail: `${check.detail}; ${check.notJudged} (fails with --strict)`,
-            verdict: "failed",
-          }
-        : { ...check, verdict: outcomeOf(check) },
-  );
-  return {
-    ...report,
-    checks,
-    verdict: runVerdictOf({ checks }),
-    command: `${report.command}${isStrict ? " --strict" : ""}`,
-  };
 }

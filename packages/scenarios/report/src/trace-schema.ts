@@ -112,6 +112,23 @@ export const outageSchema = z
   .readonly();
 export type Outage = z.output<typeof outageSchema>;
 
+/** When and where a failed check's bound was exceeded: of the groups of samples that met the same faults, the largest. */
+export const violationSchema = z
+  .strictObject({
+    /** What the samples are of. */
+    metric: z.string(),
+    regions: z.array(z.string()).readonly(),
+    fromMs: ms,
+    /** Null: it had not ended when the load did. */
+    toMs: ms.nullable(),
+    /** The positions in `faults` of those that were active, or from which a region was recovering. */
+    faults: z.array(countOf).readonly(),
+    /** Whether other samples exceeded the bound too. */
+    hasOthers: z.boolean(),
+  })
+  .readonly();
+export type Violation = z.output<typeof violationSchema>;
+
 export const failoverSchema = z
   .strictObject({
     atMs: ms,

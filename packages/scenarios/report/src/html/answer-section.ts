@@ -6,7 +6,7 @@ import { resultText } from "../cells.ts";
 import { exceptionLines, functionsTable, statusLines } from "../functions.ts";
 import { EPISODES_SHOWN_MAX } from "../limits.ts";
 import { mediansTable, regionKey, roundTripsNote } from "../medians.ts";
-import type { Report } from "../report.ts";
+import { isReportOk, type Report } from "../report.ts";
 import { coloredRegions } from "./colored-regions.ts";
 import { episodeLabel } from "./series-section.ts";
 
@@ -16,7 +16,10 @@ const COLUMNS_MAX = 6;
 /** Null when no client read or wrote anything, and nothing went wrong. */
 export function answerSection(report: Report): Markup | null {
   const paragraphs = answerOf(report, { isComplete: false });
-  return paragraphs.length === 0 ? null : markup`<section id="answer">${paragraphsOf(paragraphs)}</section>`;
+  const [first, ...others] = paragraphsOf(paragraphs);
+  return first === undefined
+    ? null
+    : markup`<section id="answer">${isReportOk(report) ? first : markup`<div id="failed">${first}</div>`}${others}</section>`;
 }
 
 /** Null if the answer has all episodes. */

@@ -43,6 +43,7 @@ test("renderReportPage: shows every percentile of every region", () => {
 test("renderReportPage: the sections are in reading order", () => {
   expect(sectionsOf(PAGE)).toEqual([
     "answer",
+    "failed",
     "timeline",
     "checks",
     "regions",
@@ -105,6 +106,7 @@ test("renderReportPage: empty sections are omitted", () => {
   });
   expect(sectionsOf(quiet)).toEqual([
     "answer",
+    "failed",
     "timeline",
     "checks",
     "regions",

@@ -119,7 +119,6 @@ ${style()}
 ${contents([{ id: "checks", label: "checks" }, ...sections.map(({ section }) => section)])}
 <main id="report" tabindex="-1">
 ${headerSection(report)}
-${failedSection(report)}
 ${answerSection(report)}
 ${routesSection(report)}
 <div class="lead">
@@ -219,21 +218,9 @@ function headerSection(report: Report): Markup {
   const { tone, mark } = isReportOk(report) ? passedStyle : { tone: "bad", mark: "✗ " };
   return markup`<header class="run">
 <h1>${report.title}</h1>
-<a class="verdict ${tone}" href=${failedChecksOf(report).length === 0 ? "#checks" : "#failed"}><span aria-hidden="true">${mark}</span>${verdictOf(report)}</a>
+<a class="verdict ${tone}" href=${isReportOk(report) ? "#checks" : "#failed"}><span aria-hidden="true">${mark}</span>${verdictOf(report)}</a>
 <p class="facts">${report.description} ${report.aborted ? "The run was stopped early; its results are partial. " : ""}<span>${report.mode === "live" ? "On processes" : "On virtual time"}${report.scale === undefined ? "" : ", sampled"} · seed ${metricValue({ path: "seed", value: report.seed, text: String(report.seed) })} · ${metricValue({ path: "durationMs", value: report.durationMs, text: formatMs(report.durationMs) })} recorded</span></p>
 </header>`;
-}
-
-function failedChecksOf({ checks }: Report): readonly Check[] {
-  return checks.filter((check) => outcomeOf(check) === "failed");
-}
-
-/** Directly below the verdict, so that a phone shows them on its first screen. Null without one. */
-function failedSection(report: Report): Markup | null {
-  const failed = failedChecksOf(report);
-  return failed.length === 0
-    ? null
-    : markup`<ul id="failed" class="checks" aria-label="Failed checks">${failed.map(checkItem)}</ul>`;
 }
 
 /** Each check and its result, failures first. The built-in ones that passed are collapsed. */

@@ -18,7 +18,7 @@ import { episodesOf } from "../episodes.ts";
 import { SAMPLE_MS_LIVE, SAMPLE_MS_SIM } from "../limits.ts";
 import { regionOf } from "../metrics.ts";
 import { dateTicksOf, momentText } from "../moments.ts";
-import type { Report } from "../report.ts";
+import { failedChecksOf, type Report } from "../report.ts";
 import type { ClientPoint, ExposurePoint, ReplicaPoint } from "../series-schema.ts";
 import type { FaultRow } from "../trace-schema.ts";
 import { coloredRegions } from "./colored-regions.ts";
@@ -43,7 +43,7 @@ const LEGEND_FAULTS_MAX = 8;
 
 const LAG = "Lag by region";
 
-/** The charts that show the worst episode best, with a legend of the faults. */
+/** The charts that show the failed checks and the worst episode best, with a legend of the faults. */
 export function leadingCharts(report: Report): readonly Markup[] {
   const frame = frameOf(report);
   const faults = report.faults.flatMap((fault, i) =>
@@ -75,10 +75,11 @@ export function episodeLabel(rank: number): string {
   return "ABCDEFGHIJKLMNOPQRSTUVWXYZ"[rank] ?? `E${rank + 1}`;
 }
 
-/** The charts that have values. Those that show the worst episode come first. */
+/** The charts that have values. Those of the failed checks come first, then those of the worst episode. */
 function chartsOf(report: Report): readonly Chart[] {
   const [worst] = episodesOf(report);
   const leading = [
+    ...failedChecksOf(report).flatMap(({ violation }) => (violation && findHeading(violation.metric)) ?? []),
     ...(worst?.outages.length || worst?.overloads.some(({ resource }) => resource !== undefined)
       ? [LATENCIES.writes.heading]
       : []),
@@ -93,6 +94,22 @@ function chartsOf(report: Report): readonly Chart[] {
   return [...clientCharts(report), ...replicaCharts(report), ...exposureCharts(report)]
     .filter(({ series }) => series.some(hasValues))
     .sort((a, b) => rankOf(a) - rankOf(b));
+}
+
+/** Of the chart that shows a metric. */
+function findHeading(metric: string): string | undefined {
+  if (/LagMs|catchUpMs|staleReads|timeToVisibleMs|\.ageMs/.test(metric)) {
+    return LAG;
+  }
+  const byPart = {
+    writeMs: LATENCIES.writes.heading,
+    outages: LATENCIES.writes.heading,
+    strongReadMs: LATENCIES["strong reads"].heading,
+    eventualReadMs: LATENCIES["eventual reads"].heading,
+    operations: "Failures",
+    Exposure: "Unreplicated data",
+  };
+  return Object.entries(byPart).find(([part]) => metric.includes(part))?.[1];
 }
 
 type Frame = Pick<TimeChartOptions, "endMs" | "bands" | "ticks">;

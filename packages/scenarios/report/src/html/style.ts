@@ -39,7 +39,7 @@ tr > th.metric { padding-left: 0.6rem; color: var(--soft); font-weight: 400; tex
   .regions :is(tbody th, td[colspan]) { grid-column: 1 / -1; }
   .regions td[data-label]::before { content: attr(data-label); display: block; color: var(--soft); font-size: 0.72rem; }
 }
-#failed { margin-top: 0.5rem; }
+#failed strong { color: var(--bad); }
 #checks { margin-top: 1.1rem; }
 #checks h2 { font-size: 0.95rem; }
 @media print, (min-width: 48rem) { td, thead th, .medians thead th { white-space: normal; } }

@@ -56,7 +56,9 @@ export function estimateOutages(
       events: context.events.map((event) => ({ ...event, atMs: convert(event.atMs) })),
       // They keep their length: the windows on either side stand for the skipped time.
       unobserved: context.unobserved.map(({ fromMs, toMs }) =>
-        toMs === Infinity ? { fromMs: convert(fromMs), toMs } : { fromMs: convert(toMs) - (toMs - fromMs), toMs: convert(toMs) },
+        toMs === Infinity
+          ? { fromMs: convert(fromMs), toMs }
+          : { fromMs: convert(toMs) - (toMs - fromMs), toMs: convert(toMs) },
       ),
     },
   );

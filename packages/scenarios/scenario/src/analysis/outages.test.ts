@@ -85,9 +85,7 @@ test("outagesFrom: a forced failover's election ends when the new epoch has a le
 
 test("outagesFrom: a fault that was over long before is not the cause", () => {
   const late = samplesOf(`${ok(500)}x${ok(20)}`);
-  expect(
-    outagesFrom(late, { ...NOTHING, faults: [fault(0, { endedAtMs: 1_000 })] })[0]?.fault,
-  ).toBeNull();
+  expect(outagesFrom(late, { ...NOTHING, faults: [fault(0, { endedAtMs: 1_000 })] })[0]?.fault).toBeNull();
   expect(outagesFrom(late, { ...NOTHING, faults: [fault(0)] })[0]?.fault).toBe("kill us-east4-a");
 });
 
@@ -118,9 +116,7 @@ test("outages: a failure that began before a slow success was acknowledged belon
     { issuedAtMs: 1_710, endedAtMs: 2_210, code: "deadline_exceeded" },
     { issuedAtMs: 1_735, endedAtMs: 1_870, code: null },
   ] as const;
-  expect(outagesFrom(samples, NOTHING)).toMatchObject([
-    { atMs: 0, rtoMs: 1_870 },
-  ]);
+  expect(outagesFrom(samples, NOTHING)).toMatchObject([{ atMs: 0, rtoMs: 1_870 }]);
 });
 
 test.for([

@@ -111,6 +111,8 @@ export class FunctionRecord {
   readonly operations: FunctionOperation[] = [];
   /** The acknowledged commits by versionstamp, in the order of their acknowledgement. */
   readonly commits = new Map<string, { readonly operation: FunctionOperation; readonly place: string | null }>();
+  /** When the operations with a failed assertion were due, since the start of the load. */
+  readonly assertionTimesMs: number[] = [];
   hasUsedCluster = false;
   hasUsedPrivateStore = false;
   readonly #exceptions = new Map<string, FunctionException>();
@@ -164,7 +166,9 @@ export class FunctionRecord {
 
   /** Outside the recorded phases only an assertion counts. @param when.atMs since the start of the load */
   addException(exception: Exception, when: { readonly atMs: number; readonly isRecorded: boolean }): void {
-    if (!when.isRecorded && !exception.isAssertion) {
+    if (exception.isAssertion) {
+      this.assertionTimesMs.push(when.atMs);
+    } else if (!when.isRecorded) {
       return;
     }
     const own = `${exception.kind} ${exception.place}`;

@@ -192,6 +192,9 @@ export class RunRecorder {
     if (operations !== 0 && this.isRecorded(intendedAtMs)) {
       this.operationTimes.add(region, { atMs: at.atMs, hasFailed: code !== null }, operations);
     }
+    if (kind !== null && this.isRecorded(intendedAtMs)) {
+      this.operationTimes.addLatency(region, kind, at);
+    }
     if (this.otherOperations !== null && kind !== null && operations === 1 && this.isRecorded(intendedAtMs)) {
       recorderIn(this.otherOperations, region).recordLatency(kind, durationMs, code !== null);
     }
@@ -199,6 +202,8 @@ export class RunRecorder {
 
   probed(region: Region, probe: ProbeResult): void {
     this.listener?.onProbe(region, probe);
+    const at = { atMs: probe.ackedAtMs - this.#originAtMs, durationMs: probe.atMs - probe.ackedAtMs };
+    this.operationTimes.addLatency(region, "timeToVisible", at);
     for (const recorder of this.#recordersOf(region, probe.ackedAtMs)) {
       recorder.recordProbe(probe.atMs - probe.ackedAtMs, probe.isVisible, this.delayMsAt(probe.datacenter));
     }

@@ -111,7 +111,12 @@ test("availability: after a failover to a distant region, the write timeout adap
   await Promise.all([probe.run(load), timeline.run(NEVER)]);
   expect(timeline.faults[0]?.failure).toBeNull();
   expect(probe.samples.slice(-100).map(({ code }) => code)).toEqual(Array.from({ length: 100 }, () => null));
-  const outages = outagesFrom(probe.samples, { region: "us-east4", events: [], faults: timeline.faults, unobserved: [] });
+  const outages = outagesFrom(probe.samples, {
+    region: "us-east4",
+    events: [],
+    faults: timeline.faults,
+    unobserved: [],
+  });
   expect(outages.at(-1)).toMatchObject({ fault: "move", rtoMs: expect.any(Number) });
 });
 

@@ -1,0 +1,80 @@
+// Finds when and where a check failed. The samples that exceeded its bound are grouped by the faults that they met, and the largest
+// group gives the time and the faults. That is coincidence in time, as in an episode, and no proof of a cause.
+import { type Check, EPISODE_DELAY_MS_MAX, type Measured, type Violation } from "@kvorum/report";
+import type { FunctionRecord } from "../recording/function-record.ts";
+import { roundMs } from "./exposure.ts";
+
+/** A sample that exceeded a bound. Times are since the start of the load, and `toMs` is infinite if it never ended. */
+export interface Excess {
+  /** Absent if it concerns the whole cluster. */
+  readonly region?: string;
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+type Faults = Pick<Measured, "faults" | "recoveries">;
+
+/** The check as it is if there are no samples. */
+export function withViolation(check: Check, metric: string, samples: readonly Excess[], report: Faults): Check {
+  const byRegion = new Map(
+    [...new Set(samples.map(({ region }) => region))].map((it) => [it, faultPeriodsOf(report, it)]),
+  );
+  const faultsOf = ({ region, fromMs, toMs }: Excess): readonly number[] =>
+    byRegion.get(region)?.flatMap((it) => (it.fromMs <= toMs && fromMs < it.toMs ? it.fault : [])) ?? [];
+  const [group = []] = [...Map.groupBy(samples, (it) => faultsOf(it).join()).values()].sort(
+    (a, b) => b.length - a.length,
+  );
+  const [first] = group;
+  if (first === undefined) {
+    return check;
+  }
+  const toMs = group.reduce((latestMs, it) => Math.max(latestMs, it.toMs), 0);
+  const violation: Violation = {
+    metric,
+    regions: [...new Set(group.flatMap(({ region }) => region ?? []))],
+    fromMs: roundMs(
+      Math.max(
+        0,
+        group.reduce((earliestMs, it) => Math.min(earliestMs, it.fromMs), Infinity),
+      ),
+    ),
+    toMs: toMs === Infinity ? null : roundMs(toMs),
+    faults: faultsOf(first),
+    hasOthers: group.length < samples.length,
+  };
+  return { ...check, violation };
+}
+
+/** Adds its violation to a failed check of a function's assertions or exceptions. Other checks are returned as they are. */
+export function withFunctionViolation(
+  check: Check,
+  run: {
+    readonly script: Readonly<Record<"functions" | "jobs", { readonly records: readonly FunctionRecord[] }>> | null;
+    readonly recorder: { readonly originAtMs: number };
+    readonly report: Faults;
+  },
+): Check {
+  const [, name, claim] = /^(?:function|job) (.*): (no assertion failed|it succeeds)$/.exec(check.name) ?? [];
+  const timesMsOf = (record: FunctionRecord): readonly number[] =>
+    claim === "it succeeds"
+      ? record.operations.flatMap((it) =>
+          it.exception !== null && it.errorCode === null ? it.intendedAtMs - run.recorder.originAtMs : [],
+        )
+      : record.assertionTimesMs;
+  const samples = [...(run.script?.functions.records ?? []), ...(run.script?.jobs.records ?? [])]
+    .filter((record) => !check.ok && record.name === name)
+    .flatMap((record) => timesMsOf(record).map((atMs) => ({ region: record.region, fromMs: atMs, toMs: atMs })));
+  return withViolation(check, "function.failed", samples, run.report);
+}
+
+/** Each from its injection until shortly after the region had caught up. */
+function faultPeriodsOf(
+  { faults, recoveries = [] }: Faults,
+  region: string | undefined,
+): readonly (Excess & { readonly fault: number })[] {
+  return faults.flatMap(({ kind, atMs, endedAtMs, failure }, fault) => {
+    const { catchUpMs = 0 } = recoveries.find((it) => it.fault === fault && it.region === region) ?? {};
+    const toMs = (endedAtMs ?? Infinity) + (catchUpMs ?? Infinity) + EPISODE_DELAY_MS_MAX;
+    return failure === null && kind !== "heal" ? { fault, fromMs: atMs, toMs } : [];
+  });
+}
