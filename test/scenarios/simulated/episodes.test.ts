@@ -126,10 +126,10 @@ test("episodes: the outage of a region that writes rarely is a lower bound in ev
   const timeline = [{ at: "2s", for: "10s", fault: { kind: "kill", target: "west" } }];
   const report = await run({ duration: "20s", timeline }, { clientRegion: "east", ratePerSecond: 0.17 });
   const [, length = ""] =
-    /^Writes from east were unavailable for (at least \d+ ms) \(first seen at 5\.88 s\)/.exec(
+    /^Writes from east were unavailable for (at least \d+ ms) \(first seen at 3\.34 s\)/.exec(
       answerText(report)[0] ?? "",
     ) ?? [];
-  expect(answerText(report)[0]).toContain("East wrote too rarely for exact times");
+  expect(answerText(report)[0]).toContain("east wrote too rarely for exact times");
   expect(renderMarkdown(report)).toContain(`no write for ${length} from`);
   expect(renderReportPage(report)).toContain(`<strong>${length}</strong>`);
   expect(report.outages[0]?.unmeasured?.bounds.rtoMs?.[1]).toBeGreaterThan(10_000);
