@@ -40,7 +40,7 @@ expectations:
   expect(never).toBe(0);
   expect(report.checks.slice(0, 3).map(({ ok }) => ok)).toEqual([false, true, true]);
   expect(report.checks[0]?.name).toBe("asia-southeast1 time with replicationLagMs above 2 s ≤ 20s");
-  expect(answerOf(report, { isComplete: false }).map(paragraphText)[0]).toMatch(
+  expect(answerOf(report, { isComplete: false }).map(paragraphText)[1]).toMatch(
     /^Replication lag in Singapore was above 2 s for 3\d\.\d s in 1 minute\. That was /,
   );
 });
