@@ -17,7 +17,6 @@ const LONG_FILES = [
   "packages/core/replica/src/roles/voter-role.ts",
   "packages/core/replica/src/shipping/source-follower.ts",
   "packages/node/src/start-node.ts",
-  "packages/scenarios/report/src/episode-text.ts",
   "packages/scenarios/sampling/src/load/backlogs.ts",
   "packages/scenarios/scenario/src/run/run-scenario.ts",
   "packages/server/storage/src/lmdb/state-store.ts",

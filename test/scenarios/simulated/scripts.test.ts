@@ -316,6 +316,13 @@ test.for<[string, WorkloadFunction, RegExp]>([
   ]);
 });
 
+test("functions: a failed assertion opens the report with its time, and reads as a failure", async () => {
+  const report = await run({ workloads: [workload(async (kv) => assert((await kv.get(["a"])).value, "boom"))] });
+  const text = formatReportTable(report, { color: false, width: 200, details: false });
+  expect(text).toMatch(/^The check "function checkout" failed in Singapore from \d.*:\n\d+ assertions failed/);
+  expect(text).not.toContain("no assertion failed");
+});
+
 const OF_CHECKOUT = { metric: "function.failed", workload: "checkout" } as const;
 
 test.for<[number, NonNullable<ScenarioInput["expectations"]>[number], boolean]>([
