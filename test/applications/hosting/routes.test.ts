@@ -101,6 +101,11 @@ test("a request that a fault cuts short fails in its route's row, in its phase a
   expect(problems).toContain(
     "GET /users/:id routeMs p99 < 1000000 ms: 4 of 8 operations failed, and the p99 is among them",
   );
+  expect(report.checks.find(({ name }) => name.includes("routeMs"))?.violation).toMatchObject({
+    regions: ["europe-west3"],
+    fromMs: expect.toSatisfy((ms) => ms >= 2_000 && ms < 2_500),
+    faults: [0],
+  });
 });
 
 const TWO_REGIONS = `topology: "us-east4,europe-west3",

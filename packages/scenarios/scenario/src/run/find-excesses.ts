@@ -109,6 +109,15 @@ function findInRecords(
           .map(({ intendedAtMs, durationMs }) => excessOf(region, intendedAtMs - originAtMs, durationMs)),
       );
   }
+  if ("route" in expectation) {
+    return (script?.functions.routes.records() ?? [])
+      .filter(({ name }) => name === expectation.route)
+      .flatMap(({ requests }) => requests)
+      .filter(({ outcome, durationMs }) =>
+        outcome === "failed" ? metric !== "route.roundTrips" : metric === "routeMs" && durationMs >= limit,
+      )
+      .map(({ region, sentAtMs, durationMs }) => excessOf(region, sentAtMs - originAtMs, durationMs));
+  }
   if (metric === "staleReads.stale" || metric === "staleReads.percent") {
     return staleReads.map(({ read, atMs }) => excessOf(read.region, atMs - originAtMs));
   }
