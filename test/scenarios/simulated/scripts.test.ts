@@ -283,9 +283,9 @@ test("functions: an exception fails one operation, is shown as text with its lin
     4,
     { function_failed: 4 },
   ]);
-  expect(row?.exceptions.map(({ text, count, place }) => [text, count, place])).toEqual([
-    ["RangeError: <b>no stock</b> 0", 2, expect.stringMatching(HERE)],
-    ["TypeError: other", 2, expect.stringMatching(HERE)],
+  expect(row?.exceptions.map(({ text, count, hasOtherTexts, place }) => [text, count, hasOtherTexts, place])).toEqual([
+    ["RangeError: <b>no stock</b> 0", 2, true, expect.stringMatching(HERE)],
+    ["TypeError: other", 2, undefined, expect.stringMatching(HERE)],
   ]);
   expect(failuresOf(report)).toEqual([
     expect.stringMatching(
@@ -298,6 +298,22 @@ test("functions: an exception fails one operation, is shown as text with its lin
     expect(text).toContain("no stock");
     expect(text).not.toContain("<b>no");
   }
+});
+
+test("functions: different errors of one line have their own counts, whether they are thrown or uncaught", async () => {
+  const failureOf = (number: number): Error => new Error(`got ${number < 5 ? 404 : 401}`);
+  const thrown: WorkloadFunction = async (kv, { number }) => (await kv.get(["a"])) && Promise.reject(failureOf(number));
+  const uncaught: WorkloadFunction = async (kv, { number }) => {
+    setTimeout(() => assert.fail(failureOf(number)), 1);
+    await kv.get(["a"]);
+  };
+  expect(renderMarkdown(await run({ workloads: [workload(thrown), workload(thrown, EU)] }))).toMatch(
+    /failed 5 times in \S+ and 5 times in .*got 404\n.*failed 15 times in \S+ and 15 times in .*got 401/,
+  );
+  expect(failuresOf(await run({ workloads: [workload(uncaught)] }))).toEqual([
+    expect.stringContaining("got 404 (5 times)"),
+    expect.stringContaining("got 401 (15 times)"),
+  ]);
 });
 
 test.for<[string, WorkloadFunction, RegExp]>([

@@ -5,7 +5,7 @@ import { callSiteOfStack } from "@kvorum/sdk";
 import { EXCEPTION_TEXT_CHARS_MAX, PLACE_FRAMES_MAX } from "./limits.ts";
 
 export interface DescribedException {
-  /** Exceptions of one kind at one place are reported together. */
+  /** The error's name, and the code of a KvorumError. */
   readonly kind: string;
   /** One line. */
   readonly text: string;

@@ -23,7 +23,7 @@ export const metricFields = {
 export const functionMetricsSchema = z.strictObject(metricFields).readonly();
 export type FunctionMetrics = z.output<typeof functionMetricsSchema>;
 
-/** The first exception of one kind at one place. */
+/** The exceptions of one kind, place and message. */
 const exceptionSchema = z
   .strictObject({
     /** The error's name, and the code of a KvorumError. */
@@ -35,6 +35,8 @@ const exceptionSchema = z
     /** When its operation was due, since the start of the load. */
     firstAtMs: ms,
     count: countOf,
+    /** Set if `count` includes other messages than `text`, which is the first. Before 0.13.0, any count may include them. */
+    hasOtherTexts: z.literal(true).optional(),
   })
   .readonly();
 export type FunctionException = z.output<typeof exceptionSchema>;

@@ -5,6 +5,7 @@ import { placeOf } from "@kvorum/wan";
 import { NOT_MEASURED, percentText, resultText } from "./cells.ts";
 import { Citations, type CitedResult } from "./citations.ts";
 import type { FunctionMetrics, FunctionRow } from "./function-schema.ts";
+import { groupExceptions } from "./group-exceptions.ts";
 import { EPISODES_SHOWN_MAX, PERCENTILE_SAMPLES_MIN, REDIRECTS_SHOWN_MAX } from "./limits.ts";
 import { comparedPhasesOf } from "./medians.ts";
 import { endedIn, type Percentile } from "./metrics.ts";
@@ -118,20 +119,19 @@ export function failedFunctionsParagraphs(report: Report): readonly {
   return headline === undefined ? [] : [{ headline, detail: [...others, ...more].join(" "), results: cite.results }];
 }
 
-/** One line per function and kind of exception, with the first that occurred in any region. */
+/** One line per function and distinct exception, with its count in each region. */
 export function exceptionLines(report: Report): readonly string[] {
-  const all = functionRowsOf(report).flatMap(({ name, region, exceptions }) =>
-    exceptions.map((it) => ({ ...it, name, region })),
-  );
-  return [...Map.groupBy(all, ({ name, kind, place }) => JSON.stringify([name, kind, place])).values()].flatMap(
-    (same) => {
-      const [first] = same.toSorted((a, b) => a.firstAtMs - b.firstAtMs);
-      const counts = same.map(({ region, count }) => `${formatCount(count, "time")} in ${region}`);
-      return first === undefined
-        ? []
-        : `${first.name} failed ${formatList(counts)}${first.place === null ? "" : ` at ${first.place}`}: ${first.text}`;
-    },
-  );
+  return [...Map.groupBy(functionRowsOf(report), ({ name }) => name)].flatMap(([name, rows]) => {
+    const all = rows.flatMap(({ region, exceptions }) => exceptions.map((it) => ({ ...it, region })));
+    return groupExceptions(all.toSorted((a, b) => a.firstAtMs - b.firstAtMs)).map(({ total, members }) => {
+      const counts = rows.flatMap(({ region }) => {
+        const count = sumOf(members, (it) => (it.region === region ? it.count : 0));
+        return count === 0 ? [] : `${formatCount(count, "time")} in ${region}`;
+      });
+      const place = total.place === null ? "" : ` at ${total.place}`;
+      return `${name} failed ${formatList(counts)}${place}${total.hasOtherTexts ? ", with different messages, the first" : ""}: ${total.text}`;
+    });
+  });
 }
 
 /** Such as `8 acknowledged checkout operations (orders.ts:31)`; empty if no function lost a write. */

@@ -15,6 +15,7 @@ export type {
   OtherOperations,
   WaitingMessages,
 } from "./function-schema.ts";
+export { groupExceptions } from "./group-exceptions.ts";
 export { regionMap } from "./html/map-section.ts";
 export { renderReportPage } from "./html/report-page.ts";
 export { REPORT_STYLE } from "./html/style.ts";

@@ -56,3 +56,5 @@ export const REDIRECTS_SHOWN_MAX = 3;
 export const ROUTES_SHOWN_MAX = 12;
 /** Of a route's name in a table, in characters. A longer one would leave no space for a region's column. */
 export const ROUTE_NAME_LENGTH_MAX = 60;
+/** The messages of one kind of exception and one line that are counted separately. With ids in them, there may be thousands. */
+export const EXCEPTION_TEXTS_MAX = 3;

@@ -1,6 +1,6 @@
 // What the operations of one function did in one region. Mutable; written during the load, and read once by the report.
 import type { ErrorCode, Region } from "@kvorum/base";
-import type { FunctionException } from "@kvorum/report";
+import { type FunctionException, groupExceptions } from "@kvorum/report";
 import type { DescribedException, FollowedRedirects } from "@kvorum/script-host";
 import { EXCEPTION_KINDS_MAX } from "../limits.ts";
 
@@ -101,7 +101,7 @@ export function isToPrimary({ region, servedIn }: CallResult, primaryRegion: Reg
 /** The code of a call that no cluster would accept, such as a sum on a number. It says nothing about the cluster's health. */
 export const INVALID_CALL: ErrorCode = "invalid_argument";
 
-type Exception = Omit<FunctionException, "firstAtMs" | "count">;
+type Exception = Omit<FunctionException, "firstAtMs" | "count" | "hasOtherTexts">;
 
 const OTHERS = { kind: "other", text: "exceptions of other kinds", place: null, isAssertion: false };
 
@@ -115,16 +115,18 @@ export class FunctionRecord {
   readonly assertionTimesMs: number[] = [];
   hasUsedCluster = false;
   hasUsedPrivateStore = false;
+  /** By kind, place and message. */
   readonly #exceptions = new Map<string, FunctionException>();
+  readonly #kindsAndPlaces = new Set<string>();
 
   constructor(name: string, region: Region) {
     this.name = name;
     this.region = region;
   }
 
-  /** The first of each kind and place, in the order in which they occurred. */
+  /** In the order of their first occurrence. */
   get exceptions(): readonly FunctionException[] {
-    return [...this.#exceptions.values()];
+    return groupExceptions([...this.#exceptions.values()]).map(({ total }) => total);
   }
 
   get ownFailures(): readonly OwnFailure[] {
@@ -173,8 +175,11 @@ export class FunctionRecord {
     }
     const own = `${exception.kind} ${exception.place}`;
     // An assertion decides the verdict, so it is never merged with the others.
-    const fits = exception.isAssertion || this.#exceptions.has(own) || this.#exceptions.size < EXCEPTION_KINDS_MAX;
-    const key = fits ? own : "";
+    const fits = exception.isAssertion || this.#kindsAndPlaces.has(own) || this.#kindsAndPlaces.size < EXCEPTION_KINDS_MAX;
+    if (fits) {
+      this.#kindsAndPlaces.add(own);
+    }
+    const key = fits ? `${own} ${exception.text}` : "";
     const first = this.#exceptions.get(key) ?? { ...(fits ? exception : OTHERS), firstAtMs: when.atMs, count: 0 };
     this.#exceptions.set(key, { ...first, count: first.count + 1 });
   }

@@ -1,28 +1,48 @@
-// The exceptions, rejections and exits that would have ended the process of a script or an application. Each kind and line is a check.
-import { formatCount } from "@kvorum/base";
-import { type Check, leaveUnchecked } from "@kvorum/report";
+// The exceptions, rejections and exits that would have ended the process of a script or an application. Each distinct one is a check.
+import { formatCount, sumOf } from "@kvorum/base";
+import { type Check, groupExceptions, leaveUnchecked } from "@kvorum/report";
 import { type DescribedException, exceptionText } from "@kvorum/script-host";
 import { EXCEPTION_KINDS_MAX } from "../limits.ts";
 
 const NAME = "script: ran without an exception";
+const REQUEST_REASON = "a request outside any operation failed, which a failed KV call may explain";
+const REQUEST_ADVICE = "to allow that, send the request in measure(), and bound operations.failed";
 
 export class UncaughtExceptions {
-  readonly #byKind = new Map<string, { readonly check: Check; count: number }>();
+  readonly #thrown: DescribedException[] = [];
+  readonly #ofRequests: DescribedException[] = [];
 
-  get checks(): readonly Check[] {
-    return [...this.#byKind.values()].map(({ check, count }) =>
-      count === 1 ? check : { ...check, detail: `${check.detail} (${formatCount(count, "time")})` },
-    );
+  /** It fails the run. */
+  add(exception: DescribedException): void {
+    this.#thrown.push(exception);
   }
 
-  /** @param inconclusiveBecause absent: it fails the run */
-  add(exception: DescribedException, inconclusiveBecause?: string): void {
-    const failed = { name: NAME, ok: false, detail: exceptionText(exception) };
-    const check = inconclusiveBecause === undefined ? failed : leaveUnchecked(failed, inconclusiveBecause);
-    const own = `${check.ok} ${exception.kind} ${exception.place}`;
-    const key = this.#byKind.has(own) || this.#byKind.size < EXCEPTION_KINDS_MAX ? own : `${check.ok}`;
-    const first = this.#byKind.get(key) ?? { check, count: 0 };
-    first.count += 1;
-    this.#byKind.set(key, first);
+  /** Of a request outside any operation. */
+  addFailedRequest(failure: DescribedException): void {
+    (failure.isAssertion ? this.#thrown : this.#ofRequests).push(failure);
   }
+
+  /** @param areRequestsExcused whether any call of the script has failed */
+  checks(areRequestsExcused: boolean): readonly Check[] {
+    const [excused, unexcused] = areRequestsExcused ? [this.#ofRequests, []] : [[], this.#ofRequests];
+    const advised = unexcused.map((failure) => ({ ...failure, text: `${failure.text}; ${REQUEST_ADVICE}` }));
+    return [
+      ...checksOf([...this.#thrown, ...advised]),
+      ...checksOf(excused).map((check) => leaveUnchecked(check, REQUEST_REASON)),
+    ];
+  }
+}
+
+function checksOf(exceptions: readonly DescribedException[]): readonly Check[] {
+  const totals = groupExceptions(exceptions.map((it) => ({ ...it, count: 1 }))).map(({ total }) => total);
+  const details = totals.slice(0, EXCEPTION_KINDS_MAX).map(({ count, hasOtherTexts, ...exception }) => {
+    const times = `${formatCount(count, "time")}${hasOtherTexts ? ", with different messages" : ""}`;
+    return count === 1 ? exceptionText(exception) : `${exceptionText(exception)} (${times})`;
+  });
+  const others = sumOf(totals.slice(EXCEPTION_KINDS_MAX), ({ count }) => count);
+  return [...details, ...(others > 0 ? [formatCount(others, "other exception")] : [])].map((detail) => ({
+    name: NAME,
+    ok: false,
+    detail,
+  }));
 }

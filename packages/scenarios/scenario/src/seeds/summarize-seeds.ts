@@ -7,6 +7,7 @@ import {
   findResult,
   formatOf,
   functionRowsOf,
+  groupExceptions,
   isReportOk,
   outcomeOf,
   type Report,
@@ -147,12 +148,14 @@ function exceptionsOf(reports: readonly Report[]): SeedSummary["exceptions"] {
       exceptions.map((it) => ({ ...it, name, seed: report.seed })),
     ),
   );
-  return [...Map.groupBy(all, ({ name, kind, place }) => JSON.stringify([name, kind, place])).values()].flatMap(
-    (same) =>
-      same
-        .slice(0, 1)
-        .map(({ name, place, text }) => ({ name, place, text, seeds: [...new Set(same.map(({ seed }) => seed))] })),
-  );
+  return [...Map.groupBy(all, ({ name }) => name).values()]
+    .flatMap((own) => groupExceptions(own))
+    .map(({ total: { name, place, text, hasOtherTexts }, members }) => ({
+      name,
+      place,
+      text: hasOtherTexts ? `${text} (and other messages)` : text,
+      seeds: [...new Set(members.map(({ seed }) => seed))],
+    }));
 }
 
 function failedFunctionsOf(report: Report): number {
