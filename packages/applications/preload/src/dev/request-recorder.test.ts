@@ -10,7 +10,7 @@ function createRecorder() {
   const events: (CallEvent | RequestEvent)[] = [];
   const recorder = new RequestRecorder((event) => events.push(event));
   const get = (frame: string, answered: Promise<unknown> = Promise.resolve()): Promise<Outcome> =>
-    recorder.roundTrip(READ, { method: "get", frames: () => [frame] }, () => answered.then(() => FAILED));
+    recorder.roundTrip(READ, { method: "get", session: {}, frames: () => [frame] }, () => answered.then(() => FAILED));
   return { events, recorder, get };
 }
 

@@ -8,6 +8,7 @@ import type { Execute } from "../run/runner.ts";
 import type { Mode } from "../run/scheduler.ts";
 import type { Chooser, Trace } from "../run/trace.ts";
 import { type ActionResult, outcomeOf, type RunOutcome, responseValue, withReplacedValues } from "./outcome.ts";
+import { withoutBookmarks } from "./without-bookmarks.ts";
 
 export interface RaceAction {
   readonly name: string;
@@ -52,10 +53,12 @@ export function createRunActions(execute: Execute, { setup, onRun, ...shared }: 
     let outcome: RunOutcome | undefined;
     let actors: readonly string[] | undefined;
     let snapshots: readonly Snapshot[] = [];
+    let bookmarks: ReadonlySet<string> = new Set();
     const body = async (run: Run): Promise<void> => {
       [outcome, actors] = [undefined, undefined];
       const { log } = run.store;
       snapshots = log.snapshots;
+      bookmarks = run.gateway.bookmarks;
       const prefixIndex = log.newest.index;
       const fixture = await setup?.(run);
       await run.together([], "default"); // handles the messages that setup enqueued
@@ -83,7 +86,7 @@ export function createRunActions(execute: Execute, { setup, onRun, ...shared }: 
       });
     }
     const firstActionStep = trace.steps.findIndex(({ task }) => actors?.includes(task.actor));
-    outcome &&= withReplacedValues(outcome, trace.steps.slice(firstActionStep), snapshots);
+    outcome &&= withoutBookmarks(withReplacedValues(outcome, trace.steps.slice(firstActionStep), snapshots), bookmarks);
     return { ...trace, outcome, actors, firstActionStep, snapshots };
   };
 }

@@ -55,6 +55,8 @@ export class Gateway {
   injected: { readonly fault: Fault; readonly actor: string } | null = null;
   /** Deliveries whose handlers the SDK is about to start, in order. */
   readonly deliveries: { readonly delivery: Delivery; readonly isRedelivery: boolean }[] = [];
+  /** Those that the application has read from its sessions. */
+  readonly bookmarks = new Set<string>();
   readonly #store: Store;
   readonly #scheduler: Scheduler;
   readonly #faults: readonly Fault[];

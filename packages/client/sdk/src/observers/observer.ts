@@ -19,6 +19,8 @@ export type KvMethod =
 /** One call of the API. The round trips of a list, a watch or a queue listener share one object, which has the report of the latest. */
 export interface KvCall extends SubmitReport {
   readonly method: KvMethod;
+  /** The same object for all calls of one session. Each handle of a client is a session of its own. */
+  readonly session: object;
   /** The innermost application frames as `file:line`. Formatted on first use; empty unless an observer needs frames. */
   frames(): readonly string[];
   /** The dependency through which the application made the call, if its frames are known. */
@@ -38,6 +40,8 @@ export interface KvObserver {
   roundTrip(operation: Operation, call: KvCall, send: SendOperation): Promise<Outcome>;
   /** Wraps the handling of one queue message. Calls `handle` once and passes on its result. */
   message?(call: KvCall, handle: () => unknown): unknown;
+  /** The application has read a session's `bookmark`. */
+  bookmarkRead?(bookmark: string): void;
   /** Whether a queue handler threw this on purpose, so that it is not printed. */
   isExpectedFailure?(error: unknown): boolean;
 }

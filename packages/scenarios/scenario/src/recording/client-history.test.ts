@@ -1,5 +1,6 @@
 import { mustExist } from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
+import type { Kv } from "@kvorum/sdk";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
@@ -37,3 +38,24 @@ test("history: writes, checks, pages and sums are recorded in the checkers' form
     },
   ]);
 });
+
+test.for([
+  [undefined, ["local/1", "local/1/2", "local/1/3", "local/1/2", "local/1"]],
+  ["ada", ["ada", "ada", "ada", "ada", "ada"]],
+] as const)(
+  "history: the handles of a client with the session name %s are the sessions %j",
+  async ([session, names]) => {
+    await using cluster = await createSimCluster({ topology: mustExist(findPreset("local"), "local"), seed: 1 });
+    const events: HistoryEvent[] = [];
+    const client = { region: cluster.topology.primaryRegion, name: "test", timeoutMs: 1_000, session };
+    const history = new ClientHistory({ sink: (event) => events.push(event), nowNs: () => 0 });
+    const kv = (await history.record(client, (observer) => cluster.openClient({ ...client, observer }))) as Kv;
+    const [writer, reader] = [kv.session(), kv.session()];
+    await kv.set(["a"], 1);
+    await writer.set(["a"], 2);
+    for (const handle of [reader, writer, kv]) {
+      await handle.get(["a"], { consistency: "session" });
+    }
+    expect(events.flatMap((event) => (event.type === "invoke" ? event.session : []))).toEqual(names);
+  },
+);

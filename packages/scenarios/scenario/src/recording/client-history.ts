@@ -40,7 +40,7 @@ export interface ClientHistoryOptions extends HistoryRecorderOptions {
 
 export interface RecordedClient {
   readonly region: string;
-  /** Clients that pass a bookmark on share this name. Default: a session of its own. */
+  /** Clients that pass a bookmark on share this name. Default: each handle of the client is a session of its own. */
   readonly session?: string | undefined;
   /** Its operations are redirected to a database that the range reads of other clients do not cover. */
   readonly isSeparate?: boolean;
@@ -52,7 +52,7 @@ export class InjectedFailure extends Error {}
 interface Client {
   readonly name: string;
   readonly region: string;
-  readonly session: string;
+  readonly sessionOf: (call: KvCall) => string;
   readonly isSeparate: boolean;
   clientId: ClientId | "";
   /** The SDK numbers commits in the order of submission. */
@@ -102,7 +102,7 @@ export class ClientHistory {
     const client: Client = {
       name,
       region,
-      session: session ?? name,
+      sessionOf: session === undefined ? namingSessions(name) : () => session,
       isSeparate,
       clientId: "",
       commits: 0,
@@ -150,10 +150,10 @@ export class ClientHistory {
       ? (outcome) => {
           this.#readsOfOtherDatabases += outcome.kind === "read" ? 1 : 0;
         }
-      : this.#invokeRead(client, operation);
+      : this.#invokeRead(client, operation, call);
   }
 
-  #invokeCommit(client: Client, write: AtomicWrite, { method }: KvCall): Complete {
+  #invokeCommit(client: Client, write: AtomicWrite, call: KvCall): Complete {
     if (!write.database && !client.isSeparate) {
       this.#learnKeys(write);
     }
@@ -170,8 +170,8 @@ export class ClientHistory {
     const open = this.#recorder.invoke({
       client: client.name,
       clientRegion: client.region,
-      session: client.session,
-      f: method !== "commit" && mutations.length === 1 ? "write" : "commit",
+      session: client.sessionOf(call),
+      f: call.method !== "commit" && mutations.length === 1 ? "write" : "commit",
       mutations,
       checks: recordedChecks,
       commitId,
@@ -192,7 +192,7 @@ export class ClientHistory {
     };
   }
 
-  #invokeRead(client: Client, { ranges, consistency }: Read): Complete {
+  #invokeRead(client: Client, { ranges, consistency }: Read, call: KvCall): Complete {
     const invokedAtNs = this.#options.nowNs();
     const { level } = consistency;
     // A read of no ranges is the SDK's confirmation of an earlier epoch's bookmark, and is held to that bookmark only.
@@ -200,7 +200,7 @@ export class ClientHistory {
     const open = this.#recorder.invoke({
       client: client.name,
       clientRegion: client.region,
-      session: isInSession ? client.session : undefined,
+      session: isInSession ? client.sessionOf(call) : undefined,
       f: "read",
       keys: ranges.filter(isPoint).map(({ start }) => keyToText(start)),
       consistency: level,
@@ -271,6 +271,17 @@ export class ClientHistory {
   #isModeled(key: string, database: string | undefined): boolean {
     return !database && !this.#isDefaultDatabaseDropped && !this.#computedKeys.has(key);
   }
+}
+
+/** A server may create a session for each request, so none is retained. */
+function namingSessions(clientName: string): Client["sessionOf"] {
+  const names = new WeakMap<object, string>();
+  let count = 0;
+  return ({ session }) => {
+    const name = names.get(session) ?? (++count === 1 ? clientName : `${clientName}/${count}`);
+    names.set(session, name);
+    return name;
+  };
 }
 
 function isPoint(range: ReadRange): boolean {
