@@ -104,6 +104,77 @@ test("consistency gate: a read that was weakened after the recording fails", asy
   expect(await regressionsOf(site("strong"), site("strong", "eventual"), site("strong"))).toHaveLength(1);
 });
 
+/** Whichever route finds the cache empty fills it. @param fills the routes that do so while recording, as on a slower machine */
+async function measureCache(fills: readonly string[], level: KvConsistencyLevel, isAlsoUncached = false) {
+  const cached =
+    (expiresFor: readonly string[]): Application =>
+    (kv) => {
+      let isFilled = false;
+      const read = async (route: string): Promise<void> => {
+        if (!isFilled || expiresFor.includes(route)) {
+          isFilled = true;
+          await kv.get(["flags"], { consistency: level });
+        }
+      };
+      return {
+        login: (user) => read("login").then(() => kv.set(["session", user], true).then(() => 200)),
+        me: (user) => read("me").then(() => kv.get(["session", user])),
+        about: () => read("about"),
+        news: () => kv.get([isAlsoUncached ? "flags" : "news"], { consistency: "eventual" }),
+      };
+    };
+  return await replay(cached([]), await record(cached(fills), [...STEPS, "about", "news"]), { skipsRaces: true });
+}
+
+test.for([
+  ["eventual", false],
+  ["eventual", true],
+  ["strong", false],
+] as const)(
+  "consistency gate: any route may fill a cache at %s (read elsewhere too: %s)",
+  async ([level, isShared]) => {
+    const fast = await measureCache([], level, isShared);
+    const slow = await measureCache(["me", "about"], level, isShared);
+    expect(compareRequests(slow, baselineWithRequests(undefined, fast, directory), directory).regressions).toEqual([]);
+    expect(compareRequests(fast, baselineWithRequests(undefined, slow, directory), directory).regressions).toEqual([]);
+  },
+);
+
+test.for([false, true])("consistency gate: a cache's read must not weaken (weak elsewhere: %s)", async (isShared) => {
+  const baseline = baselineWithRequests(undefined, await measureCache([], "strong", isShared), directory);
+  expect(compareRequests(await measureCache(["me"], "eventual", isShared), baseline, directory).regressions).toEqual([
+    expect.stringContaining('reads "flags" at eventual, and the baseline has strong, in POST /login, POST /me'),
+  ]);
+});
+
+test("consistency gate: a route must not switch to another route's weak read", async () => {
+  const sharing =
+    (isWeak: boolean): Application =>
+    (kv) => {
+      const weak = (user: string) => kv.get(["session", user], { consistency: "eventual" });
+      return { login: weak, me: isWeak ? weak : (user) => kv.get(["session", user]) };
+    };
+  expect(await regressionsOf(sharing(false), sharing(true))).toEqual([expect.stringContaining("in POST /me")]);
+});
+
+test.for([0, 500])("consistency gate: a queue handler's round trips count, after a delay of %i ms", async (delay) => {
+  const mailer =
+    (steps: number, width = 1): Application =>
+    (kv, send) => {
+      void kv.listenQueue(async () => {
+        for (let step = 0; step < steps; step++) {
+          await Promise.all(Array.from({ length: width }, (_, i) => kv.get(["product", step, i])));
+        }
+      });
+      return { ...site("strong")(kv, send), login: () => kv.enqueue("mail", { delay }).then(() => 200) };
+    };
+  expect(await regressionsOf(mailer(2), mailer(3))).toEqual([
+    expect.stringMatching(/^queue makes 3 sequential round trips, up from 2/),
+  ]);
+  expect(await regressionsOf(mailer(2), mailer(2, 4))).toEqual([]);
+  expect(await regressionsOf(mailer(2), mailer(1))).toEqual([]);
+});
+
 test("consistency gate: without races, round trips are counted and no pair is run", async () => {
   expect(await measure(site("strong"))).toMatchObject({
     runs: 0,

@@ -12,6 +12,7 @@ export {
   mergeRaceReports,
   mergeWriteLines,
   placeOf,
+  QUEUE_ROUTE,
   type RaceReport,
   type RouteRoundTrips,
   summaryOfRaceReport,

@@ -90,12 +90,16 @@ export interface RaceReport {
   /** For each route of a recording, what a failed KV call leaves behind. It does not affect `ok`. */
   readonly failedCalls?: readonly FailedCallResult[];
   readonly routes?: readonly RouteRoundTrips[];
+  /** The routes of which every recorded request got its recorded status when it was replayed alone. */
+  readonly replayedRoutes?: readonly string[];
   /** The consistency levels of a recording's reads. Absent if it does not have them. */
   readonly readLevels?: readonly SavedRead[] | undefined;
   /** What is worse than in the baseline, apart from races. Absent without a baseline. */
   readonly regressions?: readonly string[];
 }
 
+/** The name under which all queue handlers are measured. */
+export const QUEUE_ROUTE = "queue";
 export const OUT_OF_TIME = "the time was used up: raise --time";
 
 const HEADINGS: Readonly<Record<FindingKind, string>> = {
@@ -178,6 +182,7 @@ export function mergeRaceReports(reports: readonly RaceReport[], accept: readonl
       reads: reports.flatMap(({ reads = [] }) => reads),
       failedCalls: mergeFailedCalls(reports.flatMap(({ failedCalls = [] }) => failedCalls)),
       routes: slowestByRoute(reports.flatMap(({ routes = [] }) => routes)),
+      replayedRoutes: reports.flatMap(({ replayedRoutes = [] }) => replayedRoutes),
       readLevels: reports.some(({ readLevels }) => readLevels)
         ? reports.flatMap(({ readLevels = [] }) => readLevels)
         : undefined,

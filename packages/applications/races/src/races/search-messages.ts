@@ -26,7 +26,7 @@ export interface SearchResult {
 }
 
 /** The checks of single requests, which follow the search of a recording's pairs. */
-export type RequestChecks = Pick<RaceReport, "reads" | "routes" | "readLevels" | "failedCalls">;
+export type RequestChecks = Pick<RaceReport, "reads" | "routes" | "replayedRoutes" | "readLevels" | "failedCalls">;
 
 /** What a search has done so far. It continues from here after the application has been restarted. */
 export interface Checkpoint {

@@ -45,6 +45,12 @@ export interface ReplayerParts {
 
 type Accesses = Pick<SavedRequest, "reads" | "writes" | "hasEnqueued">;
 
+/** What a baseline compares. */
+interface Measured {
+  readonly cost: ReturnType<typeof roundTripsOf>;
+  readonly weakReads: ReturnType<typeof weakReadsOf>;
+}
+
 /** What a request did when it was first replayed alone. */
 export type Replayed =
   | {
@@ -52,8 +58,9 @@ export type Replayed =
       /** Its position among the thread's servers. */
       readonly server: number;
       readonly behavior: Behavior;
-      readonly cost: ReturnType<typeof roundTripsOf>;
-      readonly weakReads: ReturnType<typeof weakReadsOf>;
+      readonly measured: Measured;
+      /** Of each delivery of its queue messages, and of theirs. */
+      readonly handlers: readonly Measured[];
       readonly hasWritten: boolean;
       readonly durationMs: number;
       readonly hasUndeliveredMessage: boolean;
@@ -71,6 +78,7 @@ export type Replayed =
       readonly status: number | null;
     };
 
+export const NO_CALL = "it made no KV call in the replay, perhaps because of a cache in memory";
 const NOT_REPLAYED: Replayed = { kind: "failed", reason: OUT_OF_TIME, status: null };
 
 export class RequestReplayer {
@@ -305,8 +313,8 @@ export class RequestReplayer {
       kind: "replayed",
       server: this.#parts.host.targetsOf(request).indexOf(server),
       behavior: behaviorOf(run, 0),
-      cost: roundTripsOf(run.steps, run.actors[0] ?? ""),
-      weakReads: weakReadsOf(own),
+      measured: measure(run.steps, run.actors[0] ?? ""),
+      handlers: deliveries.map(({ task }) => measure(run.steps, task.actor)),
       hasWritten: locatedCommitsOf(run.steps).length > 0,
       durationMs,
       hasUndeliveredMessage: deliveries.length < messages.length,
@@ -328,8 +336,12 @@ export class RequestReplayer {
       return `its status was ${status} in the recording, and ${statusOf(run, 0)} in the replay${hint}`;
     }
     const hasCalled = steps.some(({ task }) => task.action.kind === "call" && task.actor !== "module");
-    return hasCalled ? undefined : "it made no KV call in the replay, perhaps because of a cache in memory";
+    return hasCalled ? undefined : NO_CALL;
   }
+}
+
+function measure(steps: readonly Step[], actor: string): Measured {
+  return { cost: roundTripsOf(steps, actor), weakReads: weakReadsOf(steps.filter(({ task }) => task.actor === actor)) };
 }
 
 /** With keys as in a recording. */

@@ -4,7 +4,7 @@ import { CRON_METHOD, type Recording, type SavedRequest } from "@kvorum/preload/
 import { CHECKS_TIME_FRACTION_MIN, FIRST_REPLAYS_TIME_FRACTION_MAX, QUICK_PAIR_MS_MAX } from "../limits.ts";
 import { covers, type Span, spansOf } from "../model/footprint.ts";
 import { checkPairs, type Pair, type PairStart } from "../races/check-pairs.ts";
-import { mergeRaceReports, type NotChecked, OUT_OF_TIME } from "../races/race-report.ts";
+import { mergeRaceReports, type NotChecked, OUT_OF_TIME, QUEUE_ROUTE } from "../races/race-report.ts";
 import type { RunActions } from "../races/run-actions.ts";
 import type { RequestChecks, SearchMessage, SearchRequest, SearchResult } from "../races/search-messages.ts";
 import { type Behavior, behaviorOf, isFirstAlone, statusOf } from "./behavior.ts";
@@ -12,7 +12,7 @@ import { checkFailures } from "./check-failures.ts";
 import { checkReads } from "./check-reads.ts";
 import { type RankedPair, type RequestPair, rankedPairsOf } from "./choose-pairs.ts";
 import { type RecordedState, savedKeyOf } from "./recorded-states.ts";
-import type { RequestReplayer } from "./request-replayer.ts";
+import { NO_CALL, type RequestReplayer } from "./request-replayer.ts";
 import { RestartNeeded, type ResumableSearch } from "./resumable-search.ts";
 
 export interface RecordingSearch extends SearchRequest {
@@ -68,9 +68,20 @@ async function replayAlone({ replayer, tell }: RecordingSearch, requests: readon
 function measurementsOf(replayer: RequestReplayer, requests: readonly SavedRequest[]): RequestChecks {
   const replays = requests.flatMap((request) => {
     const first = replayer.firstReplayOf(request);
-    return first.kind === "replayed" ? { route: replayer.nameOf(request), ...first } : [];
+    return first.kind === "replayed"
+      ? [
+          { route: replayer.nameOf(request), ...first.measured },
+          ...first.handlers.map((it) => ({ route: QUEUE_ROUTE, ...it })),
+        ]
+      : [];
   });
+  const isReplayed = (request: SavedRequest): boolean => {
+    const first = replayer.firstReplayOf(request);
+    return first.kind === "replayed" || first.reason === NO_CALL;
+  };
+  const byRoute = Map.groupBy(requests, (request) => replayer.nameOf(request));
   return {
+    replayedRoutes: [...byRoute].flatMap(([route, own]) => (own.every(isReplayed) ? route : [])),
     routes: replays.map(({ route, cost }) => ({ route, ...cost })),
     readLevels: replays.flatMap(({ route, weakReads }) =>
       weakReads.map((read) => ({ ...read, route, key: replayer.secrets.hideIn(read.key) })),

@@ -1,5 +1,6 @@
 // The reads that a baseline allows to be stale. Any other read must be strong, so that weakening one shows in the diff of that file.
 // A read is identified by its route and its key's first part, so formatting, renaming and moving code change nothing.
+// Timing decides which route fills a cache in memory, so the baseline may list such a read under any route.
 import { mustExist, sumOf } from "@kvorum/base";
 import type { SavedRead } from "@kvorum/preload/recording";
 import { comparable, placeOf } from "@kvorum/races/reports";
@@ -32,7 +33,7 @@ export function hasWeakRead(reads: readonly Level[]): boolean {
 /** One message for each line that has become weaker, with all its routes. */
 export function findWeakenedReads(old: readonly BaselineRead[], reads: readonly SavedRead[]): readonly string[] {
   const oldById = Map.groupBy(old, idOf);
-  const weakened = groupsOf(reads).flatMap((group) =>
+  const weakened = groupsOf(withoutListedCacheReads(old, reads)).flatMap((group) =>
     weakenedAmong(group, oldById.get(idOf(mustExist(group[0], "a read"))) ?? []),
   );
   const byText = Map.groupBy(
@@ -44,6 +45,22 @@ export function findWeakenedReads(old: readonly BaselineRead[], reads: readonly 
     const routes = [...new Set(same.map(({ read }) => read.route))].sort();
     return `${text}, in ${routes.join(", ")}: undo it, or add --update-baseline`;
   });
+}
+
+/** An entry of the baseline that other lines still account for does not allow the read of a cache. */
+function withoutListedCacheReads(old: readonly BaselineRead[], reads: readonly SavedRead[]): readonly SavedRead[] {
+  const cacheSites = new Set(reads.flatMap(({ isCached, site }) => (isCached ? site : [])));
+  const uncached = baselineReadsOf(reads.filter(({ site }) => !cacheSites.has(site)));
+  const unused = old.filter(
+    (listed) =>
+      !uncached.some(
+        (it) => idOf(it) === idOf(listed) && levelText(it) === levelText(listed) && it.lines >= listed.lines,
+      ),
+  );
+  return reads.filter(
+    (read) =>
+      !read.isCached || !unused.some((listed) => listed.key === comparable(read.key) && isAtLeast(read, listed)),
+  );
 }
 
 /** @param now the reads of one route and key */

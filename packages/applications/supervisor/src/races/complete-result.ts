@@ -9,6 +9,7 @@ import {
   mergeWriteLines,
   notCheckedFailedCalls,
   pairsOf,
+  QUEUE_ROUTE,
   type ReadResult,
   type SearchRequest,
   type SearchResult,
@@ -34,7 +35,7 @@ export function completeResult(job: RecordedApplication, results: readonly Searc
     results.map((result) => result.report),
     request.accept,
   );
-  const readLevels = readLevelsOf(recording, report.readLevels);
+  const readLevels = readLevelsOf(recording, report);
   if (request.skipsRaces) {
     return { report: { ...report, readLevels, warnings: recording.warnings }, cases: [] };
   }
@@ -102,7 +103,7 @@ function withRecordedWrites(
 /** Such as the messages of a WebSocket. A queue handler's calls count for the request that enqueued its message. */
 function withUnreplayedRoutes(recording: Recording, results: readonly FailedCallResult[]): readonly FailedCallResult[] {
   const secrets = new Secrets(recording);
-  const known = new Set(["queue", ...results.map(({ route }) => comparable(route))]);
+  const known = new Set([QUEUE_ROUTE, ...results.map(({ route }) => comparable(route))]);
   const routes = [
     ...recording.requests.map(({ route }) => route),
     ...recording.writeLines.map((it) => it.after ?? it.route),

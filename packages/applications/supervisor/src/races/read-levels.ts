@@ -1,7 +1,7 @@
 // The consistency levels of an application's reads, from its recording and from the replays of its present code.
 import { KvorumError } from "@kvorum/base";
 import type { Recording, SavedRead } from "@kvorum/preload/recording";
-import { comparable, Secrets } from "@kvorum/races/reports";
+import { comparable, QUEUE_ROUTE, type RaceReport, Secrets } from "@kvorum/races/reports";
 import { RECORDED_LINES_MAX } from "../dev/limits.ts";
 
 /** @throws KvorumError invalid_argument */
@@ -18,8 +18,12 @@ export function requireReadLevels({ readLevels }: Recording): void {
   }
 }
 
-/** @param replayed they add only the levels that the recording lacks, since an edit may have moved the recorded lines */
-export function readLevelsOf(recording: Recording, replayed: readonly SavedRead[] = []): Recording["readLevels"] {
+/** @param replays they add only the levels that the recording lacks, since an edit may have moved the recorded lines */
+export function readLevelsOf(
+  recording: Recording,
+  replays: Pick<RaceReport, "readLevels" | "replayedRoutes"> = {},
+): Recording["readLevels"] {
+  const { readLevels: replayed = [], replayedRoutes = [] } = replays;
   const secrets = new Secrets(recording);
   const hide = ({ route, key, ...read }: SavedRead): SavedRead => ({
     route: recordedRouteName(route, secrets),
@@ -28,12 +32,18 @@ export function readLevelsOf(recording: Recording, replayed: readonly SavedRead[
   });
   const idOf = ({ route, key, level, maxStalenessMs }: SavedRead): string =>
     comparable([route, key, level, maxStalenessMs].join("\n"));
-  const recorded = recording.readLevels?.map(hide);
+  const repeated = new Set(replayed.map(idOf));
+  const routes = new Set(replayedRoutes.map(comparable));
+  const isCached = (read: SavedRead): boolean =>
+    read.level !== "strong" && routes.has(comparable(read.route)) && !repeated.has(idOf(read));
+  const recorded = recording.readLevels
+    ?.map(hide)
+    .map((read): SavedRead => (isCached(read) ? { ...read, isCached: true } : read));
   const known = new Set(recorded?.map(idOf));
   return recorded && [...recorded, ...replayed.filter((read) => !known.has(idOf(read)))];
 }
 
 /** A recorded route as the search names it. */
 export function recordedRouteName(route: string, secrets: Secrets): string {
-  return route.startsWith("queue ") ? "queue" : secrets.hideIn(route);
+  return route.startsWith("queue ") ? QUEUE_ROUTE : secrets.hideIn(route);
 }
