@@ -76,7 +76,7 @@ export async function runFunctions(functions: readonly DrawnFunction[], placemen
   );
   await using cluster = await createSimCluster({ topology, seed });
   const tallies: Tally[] = [];
-  /** Of the functions that failed without a failed call, also in the warm-up. */
+  /** Of the functions that failed, also in the warm-up. */
   const brokenNames = new Set<string>();
   let originAtMs = Infinity;
   const workloads = functions.map((drawn) => {
@@ -90,7 +90,7 @@ export async function runFunctions(functions: readonly DrawnFunction[], placemen
         const results = await Promise.all(step.map((call) => CALLS[call](kv)));
         tally.conflicts += results.filter((result) => "ok" in result && !result.ok).length;
       }
-      if (hasEnding && (drawn.ending === "exception" || drawn.ending === "status 503")) {
+      if (hasEnding && ENDINGS.slice(0, -2).includes(drawn.ending)) {
         brokenNames.add(name);
       }
       tally.status = hasEnding ? await end(kv, drawn.ending) : 200;

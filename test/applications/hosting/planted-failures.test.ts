@@ -1,7 +1,7 @@
 // No planted failure passes, and no correct twin fails. KVORUM_VERDICT_SEEDS=1..200 tries more seeds.
 import { seedsOf } from "@kvorum/runtime/testing";
 import { expect, test } from "vitest";
-import { countOwnFailures, drawPlans, filesOf, type Plan } from "./planted-failures.ts";
+import { drawPlans, filesOf, findVerdict, type Plan } from "./planted-failures.ts";
 import { PROGRAM, Project } from "./project.ts";
 
 const DRAWN = seedsOf("KVORUM_VERDICT_SEEDS", "1..20").map(drawPlans);
@@ -24,18 +24,17 @@ async function runAll(plans: readonly Plan[]) {
   const summaries: readonly Summary[] = document.scenarios ?? [document];
   const results = plans.map((plan) => {
     const { ok, failed } = summaries.find(({ scenario }) => scenario === plan.name) ?? {};
-    return { plan, ok, failed, ownFailures: countOwnFailures(project.read(`${plan.name}.tally`)) };
+    return { plan, ok, failed, expected: findVerdict(plan, project.read(`${plan.name}.tally`)) };
   });
   return { exitCode, results };
 }
 
-test("a script fails if, and only if, its tally has a failure without a failed call", TIMEOUT, async () => {
+test("a script fails if, and only if, its tally has a failure that no fault explains", TIMEOUT, async () => {
   const { exitCode, results } = await runAll(DRAWN.map(({ planted }) => planted));
-  expect(results.filter(({ ok, ownFailures }) => ok !== (ownFailures === 0)).map((it) => JSON.stringify(it))).toEqual(
-    [],
-  );
+  const wrong = results.filter(({ ok, expected }) => expected !== null && ok !== (expected === "passes"));
+  expect(wrong.map((it) => JSON.stringify(it))).toEqual([]);
   const kindsOf = (list: typeof results) => new Set(list.map(({ plan }) => plan.kind));
-  expect(kindsOf(results.filter(({ ownFailures }) => ownFailures > 0))).toEqual(kindsOf(results));
+  expect(kindsOf(results.filter(({ expected }) => expected === "fails"))).toEqual(kindsOf(results));
   expect(exitCode).toBe(1);
 });
 

@@ -17,6 +17,8 @@ const KINDS = [
 /** No bound allows an uncaught error. */
 const UNCAUGHT: readonly string[] = ["rejection", "timer"];
 const CALLS = ["write", "strong", "eventual", "session", "list", "watch"] as const;
+/** How the code gives up on a slow call, and continues, before it meets its condition. */
+const ABANDONED_CALLS = [null, "cancelled", "timed out"] as const;
 const [PRIMARY, REPLICA] = ["us-east-1", "eu-west-1"] as const;
 const FAULTS = [
   null,
@@ -24,6 +26,7 @@ const FAULTS = [
   { kind: "kill", target: "leader" },
   { kind: "pause", target: "leader" },
 ] as const;
+const [FAULT_MS, INJECTION_MS_MAX, RECOVERY_MS_MIN] = [700, 100, 4_900];
 
 export interface Plan {
   readonly name: string;
@@ -31,6 +34,9 @@ export interface Plan {
   /** A fixed twin meets the same condition and handles it. A bounded one fails as the planted script does, and expects that. */
   readonly variant: "planted" | "fixed" | "bounded";
   readonly calls: readonly (typeof CALLS)[number][];
+  readonly abandonedCall: (typeof ABANDONED_CALLS)[number];
+  /** Null without a fault. Since the start of the load. */
+  readonly faultAtMs: number | null;
   /** The condition occurs in every nth operation, from this one on. */
   readonly every: number;
   readonly first: number;
@@ -45,17 +51,20 @@ export function drawPlans(seed: number): { readonly planted: Plan; readonly twin
   const random = createPrng(seed, "planted failures");
   const kind = KINDS[seed % KINDS.length] ?? "exception";
   const fault = pick(random, [null, ...FAULTS]);
+  const faultAtMs = random.integer(600, 1_200);
   const workload = { job: "queue-handler", "cron job": "cron-tick" }[kind as string] ?? "work";
   const shared = {
     kind,
     calls: Array.from({ length: random.integer(1, 3) }, () => pick(random, CALLS)),
+    abandonedCall: pick(random, ABANDONED_CALLS),
+    faultAtMs: fault === null ? null : faultAtMs,
     every: pick(random, [1, 2, 5, 1_000]),
     first: random.integer(0, 7),
     region: kind === "stale read" ? REPLICA : pick(random, [PRIMARY, REPLICA]),
     lagMs: pick(random, [0, 700]),
     settings: {
       warmup: pick(random, ["0s", "500ms"]),
-      timeline: fault === null ? [] : [{ at: `${random.integer(600, 1_200)}ms`, for: "700ms", fault }],
+      timeline: fault === null ? [] : [{ at: `${faultAtMs}ms`, for: `${FAULT_MS}ms`, fault }],
     },
   };
   const ofFunction = { metric: "function.failedPercent", workload, atMost: 100 };
@@ -79,14 +88,27 @@ export function filesOf(plan: Plan): Record<string, string> {
   };
 }
 
-/** The operations and jobs whose last attempt failed although none of its calls did. */
-export function countOwnFailures(tally: string): number {
-  const last = new Map(tally.split("\n").map((line) => line.split(" ") as [id: string, result: string]));
-  return [...last.values()].filter((result) => result === "own").length;
+/**
+ * By the last attempt of each operation and job. A failure after an abandoned call is excused if that call met the fault.
+ * @returns null if only the exact time of the injection, or of the recovery, could decide
+ */
+export function findVerdict({ faultAtMs }: Plan, tally: string): "passes" | "fails" | null {
+  const lines = tally.split("\n").map((line) => line.split(" "));
+  const last = new Map(lines.map(([id, result, atMs]) => [id, { result, atMs: Number(atMs) }]));
+  const faultFromMs = (last.get("load")?.atMs ?? 0) + (faultAtMs ?? Infinity);
+  const verdicts = [...last.values()].map(({ result, atMs }) => {
+    if (result === "own" || (result === "abandoned" && atMs < faultFromMs - 2)) {
+      return "fails";
+    }
+    const isInFault = atMs > faultFromMs + INJECTION_MS_MAX && atMs < faultFromMs + FAULT_MS + RECOVERY_MS_MIN;
+    return result !== "abandoned" || isInFault ? "passes" : null;
+  });
+  return verdicts.includes("fails") ? "fails" : verdicts.includes(null) ? null : "passes";
 }
 
 function scriptOf(plan: Plan): string {
-  return `import { defineScenario } from "kvorum/scenario";
+  return `import { appendFileSync } from "node:fs";
+import { defineScenario } from "kvorum/scenario";
 const plan = ${JSON.stringify(plan)};
 const work = { kind: "function", clientRegion: plan.region, ratePerSecond: 5, arrivals: "fixed" };
 export const scenario = defineScenario({
@@ -101,7 +123,8 @@ export const scenario = defineScenario({
     { ...work, name: "work", run: (kv, { app, number }) => app.work(kv, number, app) },
     { ...work, name: "other", ratePerSecond: 1, run: (kv) => kv.set(["other"], 1) },
   ],
-}, async ({ app, measure, until }) => {
+}, async ({ app, measure, nowMs, until }) => {
+  appendFileSync(plan.name + ".tally", "load started " + (Date.now() - nowMs()) + "\\n");
   for (let number = 0; plan.kind === "measurement" && number < 8; number++) {
     await until(250 * number);
     await measure("${PRIMARY}", "write", () => app.fetch("/" + number));
@@ -109,17 +132,29 @@ export const scenario = defineScenario({
 });`;
 }
 
-/** A failed call ends its operation at once, so one that reaches its condition has had none. */
+/** Any other failed call than the abandoned one ends its operation at once. */
 function applicationOf(plan: Plan): string {
   return `import { appendFileSync } from "node:fs";
 import { createServer } from "node:http";
+import { openKv } from "kvorum";
 const plan = ${JSON.stringify(plan)};
 const store = await Deno.openKv();
 const limits = { timeoutMs: 400 };
 const isFixed = plan.variant === "fixed";
 const isDue = (number) => number >= plan.first && (number - plan.first) % plan.every === 0;
 const tally = (id, result) => appendFileSync(plan.name + ".tally", id + " " + result + "\\n");
-const fail = (id) => { tally(id, "own"); throw new TypeError("planted"); };
+// Unlike Deno's handle, it takes a signal.
+const sdk = await openKv();
+const abandonedAtMs = new Map();
+async function abandonCall(id) {
+  const options = plan.abandonedCall === "cancelled" ? { signal: AbortSignal.timeout(1) } : { timeoutMs: 1 };
+  abandonedAtMs.delete(id);
+  if (plan.abandonedCall) await sdk.set(["slow"], 1, options).catch(() => abandonedAtMs.set(id, Date.now()));
+}
+// No failed call excuses an invalid commit or an uncaught error.
+const isExcusable = !["invalid commit", "rejection", "timer"].includes(plan.kind);
+const tallyFailure = (id) => tally(id, isExcusable && abandonedAtMs.has(id) ? "abandoned " + abandonedAtMs.get(id) : "own");
+const fail = (id) => { tallyFailure(id); throw new TypeError("planted"); };
 const broken = (id) => (error) => { tally(id, "broken"); throw error; };
 const CALLS = {
   write: (kv) => kv.set(["a"], 1, limits),
@@ -131,7 +166,7 @@ const CALLS = {
 };
 const CONDITIONS = {
   exception: (kv, id) => isFixed ? Promise.reject(new TypeError("handled")).catch(() => {}) : fail(id),
-  "returned 500": (kv, id) => (isFixed || tally(id, "own"), new Response(null, { status: isFixed ? 404 : 500 })),
+  "returned 500": (kv, id) => (isFixed || tallyFailure(id), new Response(null, { status: isFixed ? 404 : 500 })),
   "invalid commit": async (kv, id) => {
     await kv.set(["sum", id], isFixed ? new Deno.KvU64(1n) : 1, limits);
     await kv.atomic().sum(["sum", id], 1n).commit().catch((error) => /non-U64/.test(error.message) ? fail(id) : broken(id)(error));
@@ -148,17 +183,20 @@ export async function work(kv, number, app) {
   for (const call of plan.calls) await CALLS[call](kv);
   if (plan.kind === "job") await kv.enqueue(number, { backoffSchedule: [50, 50] });
   if (plan.kind === "handler") await app.fetch("/" + number);
+  if (plan.kind in CONDITIONS) await abandonCall(number);
   return isDue(number) ? await CONDITIONS[plan.kind]?.(kv, number) : undefined;
 }
 createServer(async ({ url }, response) => {
   const number = Number(url.slice(1));
+  await abandonCall(number);
   const isStored = await store.set(["page"], number).then(() => true, () => false);
-  if (isStored && isDue(number) && !isFixed) tally(number, "own");
+  if (isStored && isDue(number) && !isFixed) tallyFailure(number);
   response.writeHead(!isStored ? 503 : !isDue(number) ? 200 : isFixed ? 404 : 500).end();
 }).listen(8000, "127.0.0.1");
 // The fixed job fails too, but only once in each region, and so has attempts left.
 const failed = new Set();
 async function job(id, isFailing) {
+  await abandonCall(id);
   await store.set(["done", id], true).catch(broken(id));
   if (isFailing && !(isFixed && failed.has(id))) failed.add(id), fail(id);
   tally(id, "ok");

@@ -381,6 +381,40 @@ test.for<[string, WorkloadFunction]>([
   expect(failuresOf(report)).toEqual([]);
 });
 
+const giveUpAndThrow: WorkloadFunction = async (kv) => {
+  await kv.get(["a"], { signal: AbortSignal.timeout(50) }).catch(() => null);
+  throw new TypeError("typo");
+};
+
+test("functions: without a fault, a cancelled call excuses nothing, and the check names it", async () => {
+  expect(failuresOf(await run({ workloads: [workload(giveUpAndThrow)] }))).toEqual([
+    expect.stringMatching(
+      /20 operations .*TypeError: typo; its KV call at \S*test\.ts:\d+ failed with deadline_exceeded outside any fault/,
+    ),
+  ]);
+});
+
+test("functions: a fault excuses failed calls only until its recovery has ended", async () => {
+  const timeline = [{ at: "0s", for: "500ms", fault: { kind: "partition", a: ASIA } }] as const;
+  const [failure] = failuresOf(await run({ duration: "10s", timeline, workloads: [workload(giveUpAndThrow)] }));
+  expect(Number(/it succeeds: (\d+) operations/.exec(failure ?? "")?.[1])).toSatisfy((it) => it > 20 && it < 50);
+});
+
+test("functions: if operations share a failed read, the check names it", async () => {
+  let shared: Promise<unknown> | undefined;
+  const work: WorkloadFunction = async (kv) => {
+    shared ??= kv.get(["a"]).catch(() => null);
+    return new Response(null, { status: (await shared) === null ? 503 : 200 });
+  };
+  const report = await run({
+    timeline: [{ at: "0s", fault: { kind: "partition", a: ASIA } }],
+    workloads: [workload(work)],
+  });
+  expect(failuresOf(report)).toEqual([
+    expect.stringMatching(/19 operations .*another KV call at \S*test\.ts:\d+ failed with \w+, .* share its result/),
+  ]);
+});
+
 test("functions: one that retries forever is failed after the load, and the run ends", async () => {
   const report = await run({
     timeline: [{ at: "1s", fault: { kind: "partition", a: ASIA } }],

@@ -42,7 +42,7 @@ export interface CallSink {
   /** Such a poll has ended. @param code null unless the cluster failed it, in which case the SDK polls again */
   pollEnded?(code: ErrorCode | null): void;
   /** The cluster fails a read or a commit, also one that the SDK makes on its own and that `ended` does not get. */
-  failed?(code: ErrorCode): void;
+  failed?(call: FailedCall): void;
   /** The task calls a private ":memory:" store, which is not recorded either. */
   calledPrivateStore?(): void;
   ended(call: Call): void;
@@ -70,6 +70,12 @@ export interface Call {
   readonly versionstamp: string | null;
   /** The `file:line` of such a commit or of a failed call, if the client captures call sites. Formatting it for all calls would be slow. */
   readonly place: string | null;
+}
+
+/** A call that the cluster failed, or that its caller cancelled. Times are on the run's clock. */
+export interface FailedCall extends Pick<Call, "endedAtMs" | "place"> {
+  readonly code: ErrorCode;
+  readonly sentAtMs: number;
 }
 
 /** As a failed check shows it. */

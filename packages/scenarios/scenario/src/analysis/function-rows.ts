@@ -1,18 +1,12 @@
 // Builds the report's rows and checks of the function workloads from what their operations recorded.
 import { formatCount, sumOf } from "@kvorum/base";
 import { type Check, type FunctionMetrics, type FunctionRow, requireExamined, type Scheduling } from "@kvorum/report";
-import type { Expectation } from "../expectation/expectation-schema.ts";
 import { REDIRECT_TARGETS_MAX } from "../limits.ts";
 import type { MissingWrites } from "../recording/acknowledged-writes.ts";
 import type { FunctionOperation, FunctionRecord } from "../recording/function-record.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
-import { type FailureSubject, findOwnFailureCheck } from "./own-failures.ts";
+import { type CheckContext, type FailureSubject, findOwnFailureCheck } from "./own-failures.ts";
 import { cdfOf, timingOf } from "./timing.ts";
-
-interface CheckContext {
-  readonly recorder: RunRecorder;
-  readonly expectations: readonly Expectation[];
-}
 
 export interface FunctionFindings {
   readonly recorder: RunRecorder;
@@ -93,13 +87,13 @@ export function jobChecks(records: readonly FunctionRecord[], context: CheckCont
 function findOwnFailures(
   subject: Pick<FailureSubject, "kind" | "name">,
   records: readonly FunctionRecord[],
-  { expectations, recorder }: CheckContext,
+  context: CheckContext,
 ): Check | undefined {
-  const failures = records.flatMap(({ ownFailures }) => ownFailures);
+  const failures = records.flatMap((record) => record.failures);
   const failed = sumOf(records, ({ operations }) => countOf(operations, "failed"));
   const countOperations = (region: string | undefined): number =>
     sumOf(records, (record) => ((region ?? record.region) === record.region ? record.operations.length : 0));
-  return findOwnFailureCheck({ ...subject, failures, failed, countOperations }, expectations, recorder);
+  return findOwnFailureCheck({ ...subject, failures, failed, countOperations }, context);
 }
 
 /** Such a function would pass every bound on its latency. */

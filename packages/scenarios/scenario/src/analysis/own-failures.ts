@@ -1,32 +1,39 @@
-// The operations that failed although none of their KV calls did. That is a failure of the user's code, so it fails the run, unless an
-// expectation bounds it. An operation whose call a fault broke is the scenario's subject, and only an expectation fails on it.
+// The failed operations that no fault explains. They are failures of the user's code, so they fail the run, unless an expectation
+// bounds them. An operation whose call failed during a fault or its recovery is the scenario's subject, and only an expectation fails on it.
 import { formatCount, formatList } from "@kvorum/base";
 import type { Check } from "@kvorum/report";
-import { exceptionText } from "@kvorum/script-host";
+import { exceptionText, type FailedCall } from "@kvorum/script-host";
 import type { Expectation } from "../expectation/expectation-schema.ts";
-import type { OwnFailure } from "../recording/function-record.ts";
+import type { OperationFailure } from "../recording/function-record.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
+import type { FaultPeriods } from "./fault-periods.ts";
 
 /** The operations of one name, in all regions. */
 export interface FailureSubject {
   /** A measurement is a `stage.measure()` of the play. */
   readonly kind: "function" | "job" | "measurement";
   readonly name: string;
-  readonly failures: readonly OwnFailure[];
+  readonly failures: readonly OperationFailure[];
   /** For any reason. A bound of that many passes. */
   readonly failed: number;
   /** Of the whole run, in one region or in all. */
   readonly countOperations: (region: string | undefined) => number;
 }
 
+export interface CheckContext {
+  readonly recorder: RunRecorder;
+  readonly expectations: readonly Expectation[];
+  readonly faults: FaultPeriods;
+  /** Of the whole script, in the order of their ends. */
+  readonly failedCalls: readonly FailedCall[];
+}
+
 type Phases = Pick<RunRecorder, "isRecorded" | "phaseAt">;
 
 /** A check appears only to fail. */
-export function findOwnFailureCheck(
-  subject: FailureSubject,
-  expectations: readonly Expectation[],
-  phases: Phases,
-): Check | undefined {
+export function findOwnFailureCheck(all: FailureSubject, context: CheckContext): Check | undefined {
+  const { expectations, recorder: phases, faults } = context;
+  const subject = { ...all, failures: all.failures.filter(({ failedCalls }) => !faults.explainAny(failedCalls)) };
   const { kind, name } = subject;
   const allowed = new Set(expectations.flatMap((it) => failuresAllowedBy(it, subject, phases)));
   const unbounded = subject.failures
@@ -42,8 +49,11 @@ export function findOwnFailureCheck(
     kind === "measurement"
       ? 'metric: "operations.failed"'
       : `metric: "function.failed", workload: ${JSON.stringify(name)}`;
+  const hasFailedCalls = unbounded.some(({ failedCalls }) => failedCalls.length > 0);
+  const how = hasFailedCalls ? "for a reason other than a fault" : "without a failed KV call";
   const advice = [
-    `${formatCount(unbounded.length, "operation")} in ${regions} failed without a failed KV call, the first${when}: ${exceptionText(first.exception)}`,
+    `${formatCount(unbounded.length, "operation")} in ${regions} failed ${how}, the first${when}: ${exceptionText(first.exception)}`,
+    ...describeFailedCall(first, context.failedCalls),
     `to allow failures, add the expectation { ${metric}, atMost: ${subject.failed} }`,
   ];
   return {
@@ -53,8 +63,27 @@ export function findOwnFailureCheck(
   };
 }
 
+/** Its own last failed call, or else one of other code that failed while it ran. A shared promise hides which operations await a call. */
+function describeFailedCall(failure: OperationFailure, ofScript: readonly FailedCall[]): readonly string[] {
+  const textOf = ({ place, code }: FailedCall): string => `${place === null ? "" : ` at ${place}`} failed with ${code}`;
+  const own = failure.failedCalls.at(-1);
+  if (own !== undefined) {
+    return [`its KV call${textOf(own)} outside any fault and its recovery`];
+  }
+  const other = ofScript.findLast(({ endedAtMs }) => endedAtMs <= failure.endedAtMs);
+  return other === undefined || other.endedAtMs < failure.intendedAtMs
+    ? []
+    : [
+        `meanwhile another KV call${textOf(other)}, which is the cause if requests share its result, as in a cached promise`,
+      ];
+}
+
 /** No expectation measures the warm-up, so a failure in it is allowed only by a bound that the whole run meets. */
-function failuresAllowedBy(expectation: Expectation, subject: FailureSubject, phases: Phases): readonly OwnFailure[] {
+function failuresAllowedBy(
+  expectation: Expectation,
+  subject: FailureSubject,
+  phases: Phases,
+): readonly OperationFailure[] {
   const limit = upperLimitOf(expectation);
   const region = "region" in expectation ? expectation.region : undefined;
   const phase = "phase" in expectation ? expectation.phase : undefined;
@@ -73,12 +102,12 @@ function failuresAllowedBy(expectation: Expectation, subject: FailureSubject, ph
 }
 
 /** A job's row covers the whole run. */
-function isMeasured({ kind }: FailureSubject, { intendedAtMs }: OwnFailure, phases: Phases): boolean {
+function isMeasured({ kind }: FailureSubject, { intendedAtMs }: OperationFailure, phases: Phases): boolean {
   return kind === "job" || phases.isRecorded(intendedAtMs);
 }
 
 /** Whether the failure adds to the expectation's metric. */
-function counts(expectation: Expectation, { kind, name }: FailureSubject, { serverErrors }: OwnFailure): boolean {
+function counts(expectation: Expectation, { kind, name }: FailureSubject, { serverErrors }: OperationFailure): boolean {
   const { metric } = expectation;
   if (metric === "function.failed" || metric === "function.failedPercent") {
     return kind !== "measurement" && expectation.workload === name;

@@ -1,7 +1,7 @@
 // What the operations of one function did in one region. Mutable; written during the load, and read once by the report.
 import type { ErrorCode, Region } from "@kvorum/base";
 import { type FunctionException, groupExceptions } from "@kvorum/report";
-import type { DescribedException, FollowedRedirects } from "@kvorum/script-host";
+import type { DescribedException, FailedCall, FollowedRedirects } from "@kvorum/script-host";
 import { EXCEPTION_KINDS_MAX } from "../limits.ts";
 
 /** The most calls of which each began after the previous one had ended. Calls are added in the order of their ends. */
@@ -22,7 +22,8 @@ export class FunctionOperation {
   readonly intendedAtMs: number;
   /** An exception after the function has returned, such as that of a write which it did not await, still fails it. */
   outcome: "running" | "succeeded" | "failed" = "running";
-  durationMs = 0;
+  /** When it returned or first failed. */
+  endedAtMs: number;
   /** To the primary region, before it returned. */
   roundTrips = 0;
   /** Of all its calls, of those that only the leader serves, and of those together with bounded reads. */
@@ -39,6 +40,8 @@ export class FunctionOperation {
   errorCode: ErrorCode | null = null;
   /** Of the latest poll of a watch, if it failed. The SDK retries it, so it explains only a failure that occurs meanwhile. */
   pollErrorCode: ErrorCode | null = null;
+  /** Those that may explain its failure. */
+  readonly failedCalls: FailedCall[] = [];
   /** Of the latest call that failed. */
   failedCallPlace: string | null = null;
   /** Why it failed; null if it has not, or if that has a check of its own, as an assertion and an uncaught error do. */
@@ -46,6 +49,11 @@ export class FunctionOperation {
 
   constructor(intendedAtMs: number) {
     this.intendedAtMs = intendedAtMs;
+    this.endedAtMs = intendedAtMs;
+  }
+
+  get durationMs(): number {
+    return this.endedAtMs - this.intendedAtMs;
   }
 
   addToChains(call: CallResult): void {
@@ -59,21 +67,37 @@ export class FunctionOperation {
     }
   }
 
+  addFailedCall(call: FailedCall): void {
+    this.errorCode = call.code;
+    this.failedCalls.push(call);
+  }
+
+  /** For a call of which only the error is known, so that it may have been sent at any time since the operation began. */
+  addCallError(code: ErrorCode | null, atMs: number): void {
+    if (code !== null && !this.failedCalls.some((call) => call.code === code)) {
+      this.failedCalls.push({ code, place: null, sentAtMs: this.intendedAtMs, endedAtMs: atMs });
+    }
+    this.errorCode ??= code;
+  }
+
   end(atMs: number, outcome: "succeeded" | "failed"): void {
     if (this.outcome === "running") {
-      this.durationMs = atMs - this.intendedAtMs;
+      this.endedAtMs = atMs;
     }
     if (outcome === "failed") {
-      this.errorCode ??= this.pollErrorCode;
+      this.addCallError(this.pollErrorCode, atMs);
     }
     this.outcome = this.outcome === "failed" ? "failed" : outcome;
   }
 }
 
-/** An operation that failed although none of its calls did. */
-export interface OwnFailure {
+/** An operation that failed, unless that has a check of its own. Times are on the run's clock. */
+export interface OperationFailure {
   readonly region: Region;
   readonly intendedAtMs: number;
+  readonly endedAtMs: number;
+  /** Those that may explain it. */
+  readonly failedCalls: readonly FailedCall[];
   readonly exception: DescribedException;
   /** Its statuses of 500 or more. */
   readonly serverErrors: readonly number[];
@@ -129,11 +153,19 @@ export class FunctionRecord {
     return groupExceptions([...this.#exceptions.values()]).map(({ total }) => total);
   }
 
-  get ownFailures(): readonly OwnFailure[] {
-    return this.operations.flatMap(({ intendedAtMs, exception, errorCode, statuses }) =>
-      exception === null || errorCode !== null
+  get failures(): readonly OperationFailure[] {
+    return this.operations.flatMap(({ intendedAtMs, endedAtMs, exception, errorCode, failedCalls, statuses }) =>
+      exception === null
         ? []
-        : { region: this.region, intendedAtMs, exception, serverErrors: statuses.filter((it) => it >= 500) },
+        : {
+            region: this.region,
+            intendedAtMs,
+            endedAtMs,
+            // An invalid commit clears the code: no earlier call explains it.
+            failedCalls: errorCode === null ? [] : failedCalls,
+            exception,
+            serverErrors: statuses.filter((it) => it >= 500),
+          },
     );
   }
 
@@ -175,7 +207,8 @@ export class FunctionRecord {
     }
     const own = `${exception.kind} ${exception.place}`;
     // An assertion decides the verdict, so it is never merged with the others.
-    const fits = exception.isAssertion || this.#kindsAndPlaces.has(own) || this.#kindsAndPlaces.size < EXCEPTION_KINDS_MAX;
+    const fits =
+      exception.isAssertion || this.#kindsAndPlaces.has(own) || this.#kindsAndPlaces.size < EXCEPTION_KINDS_MAX;
     if (fits) {
       this.#kindsAndPlaces.add(own);
     }

@@ -42,7 +42,8 @@ export interface Findings {
   readonly recorder: RunRecorder;
   readonly nodeMeasurements: readonly NodeMeasurements[];
   /** How the other clients of an existing cluster affected the run. */
-  readonly sharing: Pick<SharedSettings, "joinedAudit"> & Readonly<Record<"isStillWritten" | "wasDropped", boolean>>;
+  readonly sharing: Pick<SharedSettings, "joinedAudit" | "hasEarlierFaults"> &
+    Readonly<Record<"isStillWritten" | "wasDropped", boolean>>;
   readonly conditions: Report["conditions"];
   readonly quorums: readonly JournalQuorum[];
   /** What kept the cluster from quiescing, and what could not be healed. */
@@ -60,6 +61,15 @@ export interface Findings {
   /** Null without a play and without function workloads. */
   readonly script: Pick<
     ScriptRun,
-    "notes" | "stalls" | "functions" | "jobs" | "messages" | "missedCronJobs" | "hasCutOff" | "checks" | "warnings"
+    | "notes"
+    | "stalls"
+    | "functions"
+    | "jobs"
+    | "messages"
+    | "missedCronJobs"
+    | "hasCutOff"
+    | "failedCalls"
+    | "checks"
+    | "warnings"
   > | null;
 }

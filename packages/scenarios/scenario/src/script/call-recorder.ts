@@ -5,7 +5,15 @@ import { type ClientId, isTransient, mustExist, type Region } from "@kvorum/base
 import type { ClusterClock } from "@kvorum/cluster";
 import { QUEUE_BACKOFF_MS_DEFAULT, versionstampToHex } from "@kvorum/keyspace";
 import type { DeliveryId, Operation, Outcome } from "@kvorum/kv";
-import { type Call, type CallSink, capturePlace, type ScriptHost, scriptContext, type Task } from "@kvorum/script-host";
+import {
+  type Call,
+  type CallSink,
+  capturePlace,
+  type FailedCall,
+  type ScriptHost,
+  scriptContext,
+  type Task,
+} from "@kvorum/script-host";
 import type { KvCall, KvObserver } from "@kvorum/sdk";
 import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import { INVALID_CALL } from "../recording/function-record.ts";
@@ -43,15 +51,15 @@ export class CallRecorder implements CallSink {
   /** The backoff schedules of the messages that differ from the default, by the job's id. A delivery does not include its schedule. */
   readonly #backoffs = new Map<string, readonly number[]>();
   readonly #handlerTasks = new WeakSet<Task>();
-  #hasFailedCall = false;
+  readonly #failedCalls: FailedCall[] = [];
 
   constructor(options: CallRecorderOptions) {
     this.#options = options;
   }
 
-  /** Whether the cluster has failed any call of the script. */
-  get hasFailedCall(): boolean {
-    return this.#hasFailedCall;
+  /** Of the whole script, in the order of their ends. */
+  get failedCalls(): readonly FailedCall[] {
+    return this.#failedCalls;
   }
 
   /** Adds the call to its region's latencies. It is not an operation. */
@@ -179,9 +187,11 @@ export class CallRecorder implements CallSink {
     }
     // A call that its signal ends has timed out, unlike one whose client was closed.
     const code = outcome.kind !== "failed" ? null : call.isCancelled ? "deadline_exceeded" : outcome.code;
+    const place = outcome.kind === "committed" || outcome.kind === "failed" ? (call.frames()[0] ?? null) : null;
     if (code !== null && code !== "closed" && code !== INVALID_CALL) {
-      this.#hasFailedCall = true;
-      sink.failed?.(code);
+      const failed = { code, place, sentAtMs, endedAtMs };
+      this.#failedCalls.push(failed);
+      sink.failed?.(failed);
     }
     if (isCounted(operation, outcome)) {
       const levelKind = operation.kind === "commit" ? "write" : (`${operation.consistency.level}Read` as const);
@@ -196,7 +206,7 @@ export class CallRecorder implements CallSink {
         versionstamp,
         isConflict: outcome.kind === "check_failed",
         ...stalenessBoundOf(operation),
-        place: outcome.kind === "committed" || outcome.kind === "failed" ? (call.frames()[0] ?? null) : null,
+        place,
       };
       sink.ended(ended);
       meter?.callEnded(ended);

@@ -138,7 +138,7 @@ export class FunctionRunner implements FunctionPort {
     };
     const onThrow = (thrown: unknown): void => {
       const exception = describeException(thrown);
-      operation.errorCode ??= findClusterFailure(thrown);
+      operation.addCallError(findClusterFailure(thrown), clock.nowMs());
       // What the function makes of a failed request, such as an error of JSON.parse, would hide the cause.
       const { failures } = requests;
       const cause =
@@ -160,9 +160,7 @@ export class FunctionRunner implements FunctionPort {
       pollEnded: (code) => {
         operation.pollErrorCode = code;
       },
-      failed: (code) => {
-        operation.errorCode = code;
-      },
+      failed: (call) => operation.addFailedCall(call),
       calledPrivateStore: () => {
         record.hasUsedPrivateStore = true;
       },

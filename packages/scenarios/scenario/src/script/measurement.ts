@@ -1,7 +1,7 @@
 // One stage.measure(). It takes the place of the calls that begin and end within it, unless they contradict its label.
 import type { ErrorCode, Region } from "@kvorum/base";
 import type { OperationKind } from "@kvorum/measurements";
-import type { Call, CallSink } from "@kvorum/script-host";
+import type { Call, CallSink, FailedCall } from "@kvorum/script-host";
 
 interface Label {
   readonly region: Region;
@@ -21,7 +21,7 @@ export class Measurement implements CallSink {
   /** Null once the measurement has ended. */
   #calls: Call[] | null = [];
   #started = 0;
-  #hasFailedCall = false;
+  readonly #failedCalls: FailedCall[] = [];
 
   /** @param outer receives the measurement, and the calls that it does not replace */
   constructor(label: Label, outer: CallSink) {
@@ -29,12 +29,12 @@ export class Measurement implements CallSink {
     this.#outer = outer;
   }
 
-  get hasFailedCall(): boolean {
-    return this.#hasFailedCall;
+  get failedCalls(): readonly FailedCall[] {
+    return this.#failedCalls;
   }
 
-  failed(): void {
-    this.#hasFailedCall = true;
+  failed(call: FailedCall): void {
+    this.#failedCalls.push(call);
   }
 
   started(): void {

@@ -20,21 +20,24 @@ import {
 import { OPERATION_KINDS, type OperationKind } from "@kvorum/measurements";
 import type { Check } from "@kvorum/report";
 import {
+  type DescribedException,
   describeException,
   exceptionText,
+  type FailedCall,
   type ScriptHost,
   scriptContext,
   type Task,
   TaskRequests,
 } from "@kvorum/script-host";
 import { resolveClientRegion, type Topology } from "@kvorum/wan";
-import type { OwnFailure } from "../recording/function-record.ts";
+import type { OperationFailure } from "../recording/function-record.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { FaultInput } from "../schema/timeline-schema.ts";
 import type { Timeline } from "../timeline/timeline.ts";
 import type { ScriptApps } from "../workload/script-apps.ts";
 import { Measurement } from "./measurement.ts";
 import { createStageProbe, type StageProbe } from "./stage-probe.ts";
+import type { UncaughtExceptions } from "./uncaught-exceptions.ts";
 
 /** Passed to a scenario's `play` function. Times are ms since the start of the load. */
 export interface Stage<App = unknown> extends ScriptApps<App> {
@@ -85,7 +88,7 @@ export interface StageNotes {
   readonly counts: Map<string, number>;
   readonly checks: Check[];
   /** Of its measurements. */
-  readonly ownFailures: OwnFailure[];
+  readonly failures: OperationFailure[];
 }
 
 export interface StageParts {
@@ -95,6 +98,7 @@ export interface StageParts {
   readonly signal: AbortSignal;
   readonly endAtMs: number;
   readonly notes: StageNotes;
+  readonly uncaught: UncaughtExceptions;
   readonly recorder: RunRecorder;
   readonly timeline: Timeline;
   readonly host: ScriptHost;
@@ -157,7 +161,7 @@ export function createStage(parts: StageParts): Stage {
 }
 
 async function measure<T>(
-  { cluster: { clock }, signal, host, notes, task: playTask }: StageParts,
+  { cluster: { clock }, signal, host, notes, uncaught, task: playTask }: StageParts,
   { region, kind }: { readonly region: Region; readonly kind: OperationKind },
   work: () => Promise<T>,
 ): Promise<T | null> {
@@ -176,6 +180,9 @@ async function measure<T>(
   );
   const own: Task = { ...task, requests, calls: measurement, discard: () => measurement.cancel() };
   host.waits?.markRunning(own);
+  const noteFailure = (exception: DescribedException, failedCalls: readonly FailedCall[]): void => {
+    notes.failures.push({ region, intendedAtMs, endedAtMs: clock.nowMs(), failedCalls, exception, serverErrors: [] });
+  };
   let result: T | null = null;
   let code: ErrorCode | null = null;
   try {
@@ -186,11 +193,13 @@ async function measure<T>(
     result = await pending;
     const failure = await host.run(own, () => requests.finish(undefined));
     code = failure === null ? null : "function_failed";
-    if (failure !== null && !failure.isAssertion && !measurement.hasFailedCall) {
-      notes.ownFailures.push({ region, intendedAtMs, exception: failure, serverErrors: [] });
-    } else if (failure?.place) {
-      // A measurement has no row in which the exception of a handler could appear.
-      host.otherRequests.add(failure);
+    if (failure?.isAssertion) {
+      uncaught.add(failure);
+    } else if (failure !== null) {
+      noteFailure(failure, measurement.failedCalls);
+      if (failure.place !== null && measurement.failedCalls.length > 0) {
+        uncaught.addOfMeasurement(failure);
+      }
     }
   } catch (thrown) {
     if (signal.aborted || !(thrown instanceof KvorumError)) {
@@ -198,9 +207,9 @@ async function measure<T>(
       throw thrown;
     }
     code = thrown.code;
-    if (!measurement.hasFailedCall && !isTransient(code)) {
-      notes.ownFailures.push({ region, intendedAtMs, exception: describeException(thrown), serverErrors: [] });
-    }
+    // Another task may have made the call that failed, as when both await one cached promise.
+    const shared = isTransient(code) ? [{ code, place: null, sentAtMs: intendedAtMs, endedAtMs: clock.nowMs() }] : [];
+    noteFailure(describeException(thrown), measurement.failedCalls.length > 0 ? measurement.failedCalls : shared);
   }
   host.waits?.check(own);
   const text = measurement.end(clock.nowMs(), code);

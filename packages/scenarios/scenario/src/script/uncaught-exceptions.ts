@@ -11,6 +11,7 @@ const REQUEST_ADVICE = "to allow that, send the request in measure(), and bound 
 export class UncaughtExceptions {
   readonly #thrown: DescribedException[] = [];
   readonly #ofRequests: DescribedException[] = [];
+  readonly #ofMeasurements: DescribedException[] = [];
 
   /** It fails the run. */
   add(exception: DescribedException): void {
@@ -22,13 +23,18 @@ export class UncaughtExceptions {
     (failure.isAssertion ? this.#thrown : this.#ofRequests).push(failure);
   }
 
-  /** @param areRequestsExcused whether any call of the script has failed */
+  /** Of a handler, after a failed call. Its measurement decides the verdict, but has no row in which the exception could appear. */
+  addOfMeasurement(exception: DescribedException): void {
+    this.#ofMeasurements.push(exception);
+  }
+
+  /** @param areRequestsExcused whether any call of the script has failed during a fault or its recovery */
   checks(areRequestsExcused: boolean): readonly Check[] {
     const [excused, unexcused] = areRequestsExcused ? [this.#ofRequests, []] : [[], this.#ofRequests];
     const advised = unexcused.map((failure) => ({ ...failure, text: `${failure.text}; ${REQUEST_ADVICE}` }));
     return [
       ...checksOf([...this.#thrown, ...advised]),
-      ...checksOf(excused).map((check) => leaveUnchecked(check, REQUEST_REASON)),
+      ...checksOf([...excused, ...this.#ofMeasurements]).map((check) => leaveUnchecked(check, REQUEST_REASON)),
     ];
   }
 }
