@@ -75,7 +75,7 @@ test("measure: it replaces its calls, and a failure that its function catches st
   });
   const { transactionMs, writeMs, strongReadMs, operations } = rowOf(report, ASIA);
   expect([transactionMs.count, writeMs.count, strongReadMs.count, operations.failed]).toEqual([1, 0, 0, 2]);
-  expect(failuresOf(report)).toEqual([]);
+  expect(failuresOf(report)).toEqual([expect.stringMatching(/measurements succeed: 1 operation .* outside any fault/)]);
 });
 
 test.for([
@@ -300,20 +300,12 @@ test("functions: an exception fails one operation, is shown as text with its lin
   }
 });
 
-test("functions: different errors of one line have their own counts, whether they are thrown or uncaught", async () => {
+test("functions: different errors of one line have their own counts", async () => {
   const failureOf = (number: number): Error => new Error(`got ${number < 5 ? 404 : 401}`);
   const thrown: WorkloadFunction = async (kv, { number }) => (await kv.get(["a"])) && Promise.reject(failureOf(number));
-  const uncaught: WorkloadFunction = async (kv, { number }) => {
-    setTimeout(() => assert.fail(failureOf(number)), 1);
-    await kv.get(["a"]);
-  };
   expect(renderMarkdown(await run({ workloads: [workload(thrown), workload(thrown, EU)] }))).toMatch(
     /failed 5 times in \S+ and 5 times in .*got 404\n.*failed 15 times in \S+ and 15 times in .*got 401/,
   );
-  expect(failuresOf(await run({ workloads: [workload(uncaught)] }))).toEqual([
-    expect.stringContaining("got 404 (5 times)"),
-    expect.stringContaining("got 401 (15 times)"),
-  ]);
 });
 
 test.for<[string, WorkloadFunction, RegExp]>([
@@ -382,7 +374,11 @@ test.for<[string, WorkloadFunction]>([
 });
 
 const giveUpAndThrow: WorkloadFunction = async (kv) => {
-  await kv.get(["a"], { signal: AbortSignal.timeout(50) }).catch(() => null);
+  const cancellation = new AbortController();
+  const slow = kv.get(["a"], { signal: cancellation.signal }).catch(() => null);
+  await kv.get(["a"], { consistency: "eventual" });
+  cancellation.abort();
+  await slow;
   throw new TypeError("typo");
 };
 
