@@ -76,8 +76,8 @@ export async function runFunctions(functions: readonly DrawnFunction[], placemen
   );
   await using cluster = await createSimCluster({ topology, seed });
   const tallies: Tally[] = [];
-  /** Of the functions that failed, also in the warm-up. */
-  const brokenNames = new Set<string>();
+  /** Also those of the warm-up. */
+  const begun: Tally[] = [];
   let originAtMs = Infinity;
   const workloads = functions.map((drawn) => {
     const { name, region, ratePerSecond, steps } = drawn;
@@ -85,13 +85,11 @@ export async function runFunctions(functions: readonly DrawnFunction[], placemen
       const startedAtMs = cluster.clock.nowMs();
       const tally: Tally = { name, region, hasFailed: true, durationMs: Infinity, conflicts: 0 };
       const hasEnding = random.float() < drawn.share;
+      begun.push(tally);
       tallies.push(...(startedAtMs - originAtMs >= 1_000 * WARMUP_SECONDS ? [tally] : []));
       for (const step of steps) {
         const results = await Promise.all(step.map((call) => CALLS[call](kv)));
         tally.conflicts += results.filter((result) => "ok" in result && !result.ok).length;
-      }
-      if (hasEnding && ENDINGS.slice(0, -2).includes(drawn.ending)) {
-        brokenNames.add(name);
       }
       tally.status = hasEnding ? await end(kv, drawn.ending) : 200;
       tally.hasFailed = tally.status === 503;
@@ -108,6 +106,7 @@ export async function runFunctions(functions: readonly DrawnFunction[], placemen
     },
   );
   const report: Report = await runScenario({ scenario, play, cluster, seed, command: "", version: "" });
+  const brokenNames = new Set(begun.filter(({ hasFailed }) => hasFailed).map(({ name }) => name));
   return { scenario, topology, report, tallies, brokenNames };
 }
 
