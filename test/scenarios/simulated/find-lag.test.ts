@@ -41,7 +41,7 @@ export const scenario = defineScenario({
 
 test("--find lag: an error status fails a script that asserts nothing, and its corrected twin passes", async () => {
   const { sweep, findings, page } = await searchBug("token.ts", { isFixed: false });
-  expect(sweep.lag).toEqual({ outcome: "fails_above", passesMs: near(3_540), failsMs: near(3_540) });
+  expect(sweep.lag).toMatchObject({ outcome: "fails_above", passesMs: near(3_540), failsMs: near(3_540) });
   expect(findings.slice(1, 4)).toEqual([
     expect.stringMatching(/^- from Ireland, introspect gets status 401 \(\d+ times\)$/),
     expect.stringContaining("their client's own write"),
@@ -100,7 +100,7 @@ test.for([
 test("--find lag: finds the limit of a script that sometimes throws, and bounds that", async () => {
   await using place = placeWith({ run: SOMETIMES_THROWS, fields: BOUND });
   const { lag } = await place.json<Sweep>("sweep", "app.ts", "--find", "lag=500ms..1s", ...ONE_SEED);
-  expect(lag).toEqual({ outcome: "fails_above", passesMs: near(600), failsMs: near(600) });
+  expect(lag).toMatchObject({ outcome: "fails_above", limits: [{ passesMs: near(600), failsMs: near(600) }] });
 });
 
 test.for([

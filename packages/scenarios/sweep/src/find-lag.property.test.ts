@@ -7,12 +7,16 @@ import type { SweepPoint } from "./sweep-point.ts";
 const FAILED = { failures: [{ name: "check", detail: "", seeds: [2] }] };
 
 function notFound(count: number): PointError {
-  return { id: "404", text: "", count, outOf: 100 };
+  return { id: "404", failureId: "404", text: "", count, outOf: 100 };
+}
+
+function thrown(name: string, region = "east"): PointError {
+  return { id: `${name} ${region}`, failureId: name, text: name, count: 1, outOf: 100 };
 }
 
 /** Most seeds pass at every point, which would satisfy the search for another setting. */
 async function search(pointAt: (lagMs: number) => Partial<SweepPoint>) {
-  const passing = { ok: true, saturated: false, failures: [], errors: [], servingRegions: ["east"] };
+  const passing = { ok: true, saturated: false, seeds: [1, 2, 3], failures: [], errors: [], servingRegions: ["east"] };
   const found = await findLag({
     range: { low: 10, high: 10_000, kind: "duration" },
     regions: ["east"],
@@ -32,7 +36,7 @@ function next(side: "below" | "from", edgeMs: number) {
 test.prop([fc.integer({ min: 1, max: 10_000 }), fc.constantFrom(FAILED, { errors: [notFound(1)] })])(
   "findLag: brackets the lag from which one seed fails, or a new error occurs",
   async (edgeMs, failure) => {
-    expect(await search((ms) => (ms >= edgeMs ? failure : {}))).toEqual({
+    expect(await search((ms) => (ms >= edgeMs ? failure : {}))).toMatchObject({
       outcome: "fails_above",
       passesMs: next("below", edgeMs),
       failsMs: next("from", edgeMs),
@@ -44,7 +48,7 @@ test.prop([fc.integer({ min: 5, max: 3_000 }), fc.integer({ min: 25, max: 33 })]
   "findLag: finds both ends of every range whose ends differ by a factor of 2.5",
   async (fromMs, tenths) => {
     const untilMs = Math.ceil((fromMs * tenths) / 10);
-    expect(await search((ms) => (ms >= fromMs && ms < untilMs ? FAILED : {}))).toEqual({
+    expect(await search((ms) => (ms >= fromMs && ms < untilMs ? FAILED : {}))).toMatchObject({
       outcome: "fails_in_range",
       passesMs: next("below", fromMs),
       failsMs: next("from", fromMs),
@@ -53,6 +57,34 @@ test.prop([fc.integer({ min: 5, max: 3_000 }), fc.integer({ min: 25, max: 33 })]
     });
   },
 );
+
+test.prop([fc.array(fc.integer({ min: 110, max: 250 }), { minLength: 1, maxLength: 7 }), fc.boolean()])(
+  "findLag: brackets each of the five lowest failures, also if each hides the one below it",
+  async (percents, isHiding) => {
+    // A hidden failure is certain to be found only if its range spans a factor of 2.5.
+    const edgesMs = percents.map((_, i) =>
+      Math.round(percents.slice(0, i).reduce((ms, percent) => ms * (isHiding ? 2.6 : percent / 100), 30)),
+    );
+    const found = await search((ms) => ({
+      errors: edgesMs.flatMap((edgeMs, i) => (ms >= edgeMs ? thrown(`bug ${i}`) : [])).slice(isHiding ? -1 : 0),
+    }));
+    expect(found).toMatchObject({
+      limits: edgesMs.slice(0, 5).map((edgeMs, i) => ({
+        passesMs: next("below", edgeMs),
+        failsMs: next("from", edgeMs),
+        failures: [`bug ${i} (1 time)`],
+      })),
+      moreFailures: edgesMs.slice(5).length,
+    });
+  },
+);
+
+test("findLag: a failure has one limit, although a second region meets it at a higher lag", async () => {
+  const found = await search((ms) => ({
+    errors: [...(ms >= 500 ? [thrown("bug")] : []), ...(ms >= 700 ? [thrown("bug", "west")] : [])],
+  }));
+  expect(found).toMatchObject({ limits: [{ failsMs: 500 }], moreFailures: 0 });
+});
 
 test("findLag: an error that occurs without lag counts only if it becomes clearly more frequent", async () => {
   const rising = (count: number) => search((ms) => ({ errors: [notFound(ms >= 500 ? count : 60)] }));

@@ -1,25 +1,36 @@
-// Searches for the lag at which a scenario begins to fail. It differs from the search for other settings in three ways:
+// Searches for the lag at which a scenario begins to fail. It differs from the search for other settings in four ways:
 // - A stale read more often ends in a TypeError or a 404 than in a failed check, so each point is compared with one without lag.
 // - The interesting lags span three orders of magnitude, so the scan is logarithmic.
 // - A replica that is late enough may show neither of two writes, so failures may end again. The search then finds both ends.
+// - An application has several bugs, so each distinct failure gets its own limit. They share the scan, and every point counts for all.
 import { magnitudeOf, type SettingRange, type SettingValue, settingValueOf } from "@kvorum/scenario/settings";
 import { type Boundary, boundaryOf, changesOf, findMiddle, type Outcomes } from "./find-boundary.ts";
-import { LAG_RANGE_MS, LAG_SCAN_STEPS } from "./limits.ts";
-import { addedErrors } from "./point-errors.ts";
-import { isPassing, type SweepPoint } from "./sweep-point.ts";
+import { LAG_LIMITS_MAX, LAG_RANGE_MS, LAG_SCAN_STEPS } from "./limits.ts";
+import { failuresOf, type PointFailure } from "./point-failures.ts";
+import type { SweepPoint } from "./sweep-point.ts";
+
+/** Two neighbouring lags, between which failures begin that no lower lag has. */
+export interface LagLimit {
+  readonly passesMs: number;
+  readonly failsMs: number;
+  /** One sentence per failure and region, as found at `failsMs`. */
+  readonly failures: readonly string[];
+}
+
+/** `passesMs` and `failsMs` are those of the first limit. */
+interface FoundLimits extends Omit<LagLimit, "failures"> {
+  /** The lowest first, at most LAG_LIMITS_MAX. */
+  readonly limits: readonly LagLimit[];
+  /** The distinct failures that begin above the last limit. */
+  readonly moreFailures: number;
+}
 
 /** Each lag is one that was tried. */
 export type LagResult =
   | { readonly outcome: "passes" | "no_delayed_reads"; readonly passesMs: number }
   | { readonly outcome: "fails_without_lag" }
-  | { readonly outcome: "fails_above"; readonly passesMs: number; readonly failsMs: number }
-  | {
-      readonly outcome: "fails_in_range";
-      readonly passesMs: number;
-      readonly failsMs: number;
-      readonly lastFailsMs: number;
-      readonly passesAgainMs: number;
-    };
+  | ({ readonly outcome: "fails_above" } & FoundLimits)
+  | ({ readonly outcome: "fails_in_range"; readonly lastFailsMs: number; readonly passesAgainMs: number } & FoundLimits);
 
 export interface LagSearch {
   readonly range: SettingRange;
@@ -27,6 +38,19 @@ export interface LagSearch {
   readonly regions: readonly string[];
   /** Runs a point for each lag, and returns them in that order; null when interrupted. */
   readonly run: (lags: readonly SettingValue[]) => Promise<readonly SweepPoint[] | null>;
+}
+
+/** The failures that are first seen at the upper end of an interval. */
+interface Onset {
+  readonly interval: readonly [SettingValue, SettingValue];
+  readonly failures: readonly PointFailure[];
+}
+
+/** What the points so far show. */
+interface Progress {
+  readonly outcomes: Outcomes;
+  /** The lowest first. */
+  readonly onsets: readonly Onset[];
 }
 
 export const NO_LAG: SettingValue = settingValueOf(0, "duration");
@@ -47,7 +71,7 @@ export async function findLag({
   run,
 }: LagSearch): Promise<{ readonly boundary: Boundary; readonly lag: LagResult } | null> {
   const points = new Map<SettingValue, SweepPoint>();
-  let outcomes: Outcomes = new Map();
+  let progress = progressOf(points);
   // The longest first, so that a scenario which cannot have a delay is refused at once.
   let lags: readonly SettingValue[] = [settingValueOf(range.high, "duration"), NO_LAG];
   while (lags.length > 0) {
@@ -58,20 +82,19 @@ export async function findLag({
     for (const [i, point] of finished.entries()) {
       points.set(lags[i] ?? NO_LAG, point);
     }
-    outcomes = new Map([...points].map(([lag, point]) => [lag, checkLagPoint(point, points.get(NO_LAG)).ok]));
-    lags = nextLags(range, outcomes);
+    progress = progressOf(points);
+    lags = nextLags(range, progress);
   }
   const wasRead = [...points.values()].some(({ servingRegions }) => regions.some((it) => servingRegions.includes(it)));
-  return { boundary: boundaryOf(range, outcomes), lag: resultOf(outcomes, { highMs: range.high, wasRead }) };
+  return { boundary: boundaryOf(range, progress.outcomes), lag: resultOf(progress, { highMs: range.high, wasRead }) };
 }
 
 /**
- * The point, failed if any seed failed a check or if lag added an error. One seed suffices, since a stale read may need a rare timing.
+ * The point, failed if any seed failed a check or if lag added an error.
  * @param baseline the point without lag; undefined if an interrupted search lacks it
  */
 export function checkLagPoint(point: SweepPoint, baseline: SweepPoint | undefined): SweepPoint {
-  const added = baseline === undefined ? [] : addedErrors(point.errors, baseline.errors);
-  const hasFailed = !isPassing(point) || point.failures.length > 0 || added.length > 0;
+  const hasFailed = failuresOf(point, (baseline ?? point).errors).length > 0;
   return hasFailed ? { ...point, ok: false, verdict: "failed" } : point;
 }
 
@@ -79,13 +102,28 @@ export function lagMsOf(lag: SettingValue | undefined): number {
   return magnitudeOf(lag ?? 0) ?? 0;
 }
 
+/** Only a failure's first appearance counts: at a higher lag, an exception earlier in the same function may hide it. */
+function progressOf(points: ReadonlyMap<SettingValue, SweepPoint>): Progress {
+  const baseline = points.get(NO_LAG)?.errors ?? [];
+  const tried = [...points]
+    .map(([lag, point]) => ({ lag, failures: failuresOf(point, baseline) }))
+    .sort((a, b) => lagMsOf(a.lag) - lagMsOf(b.lag));
+  const onsets = tried.flatMap(({ lag, failures }, i): readonly Onset[] => {
+    const known = new Set(tried.slice(0, i).flatMap((lower) => lower.failures.map(({ id }) => id)));
+    const added = failures.filter(({ id }) => !known.has(id));
+    return added.length === 0 ? [] : [{ interval: [tried[i - 1]?.lag ?? lag, lag], failures: added }];
+  });
+  return { outcomes: new Map(tried.map(({ lag, failures }) => [lag, failures.length === 0])), onsets };
+}
+
 /** Empty when the search is complete. */
-function nextLags(range: SettingRange, outcomes: Outcomes): readonly SettingValue[] {
+function nextLags(range: SettingRange, { outcomes, onsets }: Progress): readonly SettingValue[] {
   if (!outcomes.get(NO_LAG)) {
     return [];
   }
   const unscanned = scanOf(range).filter((lag) => !outcomes.has(lag));
-  return unscanned.length > 0 ? unscanned : edgesOf(outcomes).flatMap((edge) => findMiddle(range, edge) ?? []);
+  const intervals = [...onsets.slice(0, LAG_LIMITS_MAX).map(({ interval }) => interval), findEnd(outcomes)];
+  return unscanned.length > 0 ? unscanned : intervals.flatMap((it) => (it && findMiddle(range, it)) ?? []);
 }
 
 function scanOf({ low, high }: SettingRange): readonly SettingValue[] {
@@ -95,25 +133,32 @@ function scanOf({ low, high }: SettingRange): readonly SettingValue[] {
   return [fromMs, ...inner].filter((ms) => ms < high).map((ms) => settingValueOf(ms, "duration"));
 }
 
-/** Where the failures begin, and where they end if the longest lag passes. Precondition: the point without lag passes. */
-function edgesOf(outcomes: Outcomes): ReturnType<typeof changesOf> {
+/** Where the failures end; undefined unless the longest lag passes again. Precondition: the point without lag passes. */
+function findEnd(outcomes: Outcomes): Onset["interval"] | undefined {
   const changes = changesOf(outcomes);
-  return changes.filter((_, i) => i === 0 || (i === changes.length - 1 && changes.length % 2 === 0));
+  return changes.length % 2 === 0 ? changes.at(-1) : undefined;
 }
 
 function resultOf(
-  outcomes: Outcomes,
+  { outcomes, onsets }: Progress,
   { highMs, wasRead }: { readonly highMs: number; readonly wasRead: boolean },
 ): LagResult {
   if (!outcomes.get(NO_LAG)) {
     return { outcome: "fails_without_lag" };
   }
-  const [start, end] = edgesOf(outcomes);
-  if (start === undefined) {
+  const limits = onsets.slice(0, LAG_LIMITS_MAX).map(({ interval: [passes, fails], failures }) => ({
+    passesMs: lagMsOf(passes),
+    failsMs: lagMsOf(fails),
+    failures: failures.map(({ text }) => text),
+  }));
+  const [first] = limits;
+  if (first === undefined) {
     return { outcome: wasRead ? "passes" : "no_delayed_reads", passesMs: highMs };
   }
-  const first = { passesMs: lagMsOf(start[0]), failsMs: lagMsOf(start[1]) };
+  const more = new Set(onsets.slice(LAG_LIMITS_MAX).flatMap(({ failures }) => failures.map(({ id }) => id)));
+  const found = { passesMs: first.passesMs, failsMs: first.failsMs, limits, moreFailures: more.size };
+  const end = findEnd(outcomes);
   return end === undefined
-    ? { outcome: "fails_above", ...first }
-    : { outcome: "fails_in_range", ...first, lastFailsMs: lagMsOf(end[0]), passesAgainMs: lagMsOf(end[1]) };
+    ? { outcome: "fails_above", ...found }
+    : { outcome: "fails_in_range", ...found, lastFailsMs: lagMsOf(end[0]), passesAgainMs: lagMsOf(end[1]) };
 }

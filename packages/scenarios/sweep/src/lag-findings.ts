@@ -1,14 +1,11 @@
 // The result of a search for lag as sentences, the answer first.
 import { formatCount, formatExactMs, mustExist } from "@kvorum/base";
-import { checkTitle } from "@kvorum/report";
-import { type LagResult, lagMsOf } from "./find-lag.ts";
-import { addedErrors, type PointError } from "./point-errors.ts";
+import { type LagLimit, type LagResult, lagMsOf } from "./find-lag.ts";
+import { errorText, failuresOf } from "./point-failures.ts";
 import type { SweepPoint } from "./sweep-point.ts";
 
 /** The checks that a script's own code decides. */
 const SCRIPT_CHECK = /^(script:|function |job )/;
-/** Those of them that restate an exception. */
-const EXCEPTION_CHECK = /^(function .*: (no assertion failed|it runs on the cluster|it succeeds)|job .*: it succeeds)$/;
 
 /** @param points checked, in ascending order from the one without lag */
 export function lagLines(result: LagResult, path: string, points: readonly SweepPoint[]): readonly string[] {
@@ -18,7 +15,8 @@ export function lagLines(result: LagResult, path: string, points: readonly Sweep
   if (result.outcome === "fails_without_lag") {
     // Their details have the expectation that allows the errors, and with it the search.
     const unbounded = baseline.failures.filter(({ name }) => name.endsWith(": it succeeds"));
-    const reasons = unbounded.length > 0 ? reasonLines({ ...baseline, errors: [] }, []) : reasonLines(baseline, []);
+    const failures = failuresOf(unbounded.length > 0 ? { ...baseline, errors: [] } : baseline, []);
+    const reasons = failures.map(({ text }) => `- ${text}`);
     return [`Fails even without added ${lag}:`, ...reasons, ...ownWriteAdvice(baseline)];
   }
   const isClean = baseline.errors.length === 0 && points.every(({ verdict }) => verdict !== "inconclusive");
@@ -27,7 +25,7 @@ export function lagLines(result: LagResult, path: string, points: readonly Sweep
   const known =
     baseline.errors.length === 0
       ? []
-      : ["These errors occur even without added lag:", ...errorLines(baseline.errors, [])];
+      : ["These errors occur even without added lag:", ...baseline.errors.map((it) => `- ${errorText(it, [])}`)];
   if (!("failsMs" in result)) {
     return [
       result.outcome === "passes"
@@ -38,19 +36,21 @@ export function lagLines(result: LagResult, path: string, points: readonly Sweep
       ...(known.length === 0 ? [] : ownWriteAdvice(baseline)),
     ];
   }
-  const failing = mustExist(
-    points.find((point) => msOf(point) === result.failsMs),
-    "the first point that fails",
-  );
-  const untilMs = result.outcome === "fails_in_range" ? result.lastFailsMs : Infinity;
-  const between = points.filter((point) => point.ok && msOf(point) > result.failsMs && msOf(point) < untilMs);
+  const failing = points.filter((point) => result.limits.some(({ failsMs }) => failsMs === msOf(point)));
+  const between = gapsOf(points, baseline);
   const at = `At ${formatExactMs(result.failsMs)}:`;
   return [
     result.outcome === "fails_in_range"
       ? `Fails only from ${formatExactMs(result.failsMs)} to ${formatExactMs(result.lastFailsMs)} of ${lag}. ${at}`
       : `${passes} ${result.passesMs === 0 ? `only without added ${lag}` : upTo}. ${at}`,
-    ...reasonLines(failing, baseline.errors),
-    ...adviceLines(failing),
+    ...result.limits.flatMap((limit, i) => [
+      ...(i === 0 ? [] : [laterLimitLine(limit)]),
+      ...limit.failures.map((text) => `- ${text}`),
+    ]),
+    ...(result.moreFailures === 0
+      ? []
+      : [`Higher lags add ${formatCount(result.moreFailures, "more failure")}. Fix these first, and search again.`]),
+    ...new Set(failing.flatMap(adviceLines)),
     ...(points.some(({ failures, saturated }) => failures.length > 0 || saturated)
       ? []
       : ["No check fails, so `kvorum run --lag` passes. For a CI gate, add an assertion or an expectation."]),
@@ -59,6 +59,18 @@ export function lagLines(result: LagResult, path: string, points: readonly Sweep
       : [`The failure is intermittent: it is absent at ${between.map((it) => formatExactMs(msOf(it))).join(", ")}.`]),
     ...known,
   ];
+}
+
+function laterLimitLine({ passesMs, failsMs }: LagLimit): string {
+  return `The next limit is ${formatExactMs(passesMs)}. At ${formatExactMs(failsMs)}, also:`;
+}
+
+/** The points that pass, although one failure occurs at both a lower and a higher lag. */
+function gapsOf(points: readonly SweepPoint[], baseline: SweepPoint): readonly SweepPoint[] {
+  const ids = points.map((point) => failuresOf(point, baseline.errors).map(({ id }) => id));
+  return points.filter(
+    ({ ok }, i) => ok && !new Set(ids.slice(0, i).flat()).isDisjointFrom(new Set(ids.slice(i).flat())),
+  );
 }
 
 /** A rare bug may hide among errors that the script causes on purpose, such as wrong passwords. */
@@ -75,32 +87,6 @@ function riseLines(
   });
   const heading = "These rise with lag, but chance could explain that. To be sure, assert on the expected result:";
   return rises.length === 0 ? [] : [heading, ...rises];
-}
-
-/** The failed checks that the point's errors do not already describe. */
-export function otherChecksOf({ failures, errors }: SweepPoint): SweepPoint["failures"] {
-  return failures.filter(({ name }) => errors.length === 0 || !EXCEPTION_CHECK.test(name));
-}
-
-function reasonLines(point: SweepPoint, baseline: readonly PointError[]): readonly string[] {
-  const errors = errorLines(addedErrors(point.errors, baseline), baseline);
-  const checks = (errors.length === 0 ? point.failures : otherChecksOf(point)).map(
-    ({ name, detail, seeds }) =>
-      `- ${checkTitle(name)}: ${detail} (${seeds.length} of ${formatCount(point.seeds.length, "seed")})`,
-  );
-  return [
-    ...errors,
-    ...checks,
-    ...(point.saturated ? [`- ${point.episodes[0] ?? "a link, a CPU or a disk is saturated"}`] : []),
-  ];
-}
-
-function errorLines(errors: readonly PointError[], baseline: readonly PointError[]): readonly string[] {
-  return errors.map(({ id, text, count }) => {
-    const before = baseline.find((it) => it.id === id);
-    const comparison = before === undefined ? "" : `, and ${before.count.toLocaleString("en-US")} without added lag`;
-    return `- ${text} (${formatCount(count, "time")}${comparison})`;
-  });
 }
 
 /** Nothing for a point that only misses a bound, such as one on lag. */

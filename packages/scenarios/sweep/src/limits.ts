@@ -22,5 +22,7 @@ export const ROUTE_COLUMNS_MAX = 4;
 export const LAG_RANGE_MS = { low: 10, high: 10_000 };
 /** That search scans these multiples of each power of ten, so it finds every range of failures whose ends differ by a factor of 2.5. */
 export const LAG_SCAN_STEPS: readonly number[] = [1, 2, 5];
+/** The limits that the search finds. Each costs about five more values, and a failure at a higher lag often follows from an earlier one. */
+export const LAG_LIMITS_MAX = 5;
 /** An error that also occurs without lag counts if its share rises by this many standard errors. Chance does that in 1 of 700 comparisons. */
 export const LAG_ERROR_RISE_MIN = 3;

@@ -8,6 +8,8 @@ import { LAG_ERROR_RISE_MIN } from "./limits.ts";
 export interface PointError {
   /** Equal for the same kind at another point. */
   readonly id: string;
+  /** The same, and in any region: one bug has one limit, although it shows in several regions. */
+  readonly failureId: string;
   readonly text: string;
   readonly count: number;
   /** The operations, or for a status the responses, among which it occurred. */
@@ -44,11 +46,15 @@ export function addedErrors(errors: readonly PointError[], baseline: readonly Po
 function errorsOfFunction(rows: readonly FunctionRow[], region: string | null): readonly PointError[] {
   const name = rows[0]?.name ?? "";
   const subject = region === null ? name : `from ${placeOf(region)}, ${name}`;
+  const idsOf = (...kind: readonly (string | null)[]): Pick<PointError, "id" | "failureId"> => ({
+    id: JSON.stringify([name, region, ...kind]),
+    failureId: JSON.stringify([name, ...kind]),
+  });
   const exceptions = rows.flatMap((row) =>
     row.exceptions
       .filter(({ kind }) => !isStatus(row, kind))
       .map(({ kind, place, text, count }) => ({
-        id: JSON.stringify([name, region, kind, place]),
+        ...idsOf(kind, place),
         text: `${subject} fails${place === null ? "" : ` at ${place}`}: ${text.replace(/^AssertionError: /, "")}`,
         count,
         outOf: sumOf(rows, ({ functionMs, failed }) => functionMs.count + failed),
@@ -58,7 +64,7 @@ function errorsOfFunction(rows: readonly FunctionRow[], region: string | null): 
   const statuses = responses
     .filter(([status]) => Number(status) >= ERROR_STATUS_MIN)
     .map(([status, count]) => ({
-      id: JSON.stringify([name, region, status]),
+      ...idsOf(status),
       text: `${subject} gets status ${status}`,
       count,
       outOf: sumOf(responses, ([, all]) => all),

@@ -5,8 +5,8 @@ import { CurveChart, type CurveSeries, HeatMap, type Markup, markup, regionClass
 import { checkTitle, REGION_METRICS, regionMap } from "@kvorum/report";
 import { isLagPath, isLogarithmic, magnitudeOf, PLACEMENT_PATH } from "@kvorum/scenario/settings";
 import { placeOf } from "@kvorum/wan";
-import { otherChecksOf } from "./lag-findings.ts";
 import type { PointError } from "./point-errors.ts";
+import { otherChecksOf } from "./point-failures.ts";
 import { isPlacement, regionsText, type Sweep } from "./sweep.ts";
 import type { SweepMetric } from "./sweep-metrics.ts";
 import { findMetric, type PointMetric, type SweepPoint } from "./sweep-point.ts";
