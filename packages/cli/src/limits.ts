@@ -133,3 +133,5 @@ export const COMPOSE_START = {
 export const IMPORT_COUNT_MS = 2_000;
 /** An import reads a file in chunks of about one batch, in bytes: each read wakes another thread. */
 export const IMPORT_CHUNK_BYTES: number = 512 * 1024;
+/** The changed metrics that `report compare` names without --details, so that they fit a screen with the checks. */
+export const COMPARED_METRICS_SHOWN_MAX = 10;

@@ -41,9 +41,10 @@ function createShowCommand(context: CliContext): CliCommand {
 
 function createCompareCommand(context: CliContext): CliCommand {
   return new CliCommand("compare")
-    .description("compare two reports and mark significant differences")
+    .description("say what changed significantly between two reports, and by how much")
     .argument("<a>", "a report directory, or its report.json")
     .argument("<b>", "the report to compare it with")
+    .option("--details", "also print every metric, changed or not, with its samples and statistics")
     .option("--fail-on-difference", "exit with 1 if a metric, a proportion or a verdict differs")
     .examples("kvorum report compare reports/before reports/after --fail-on-difference")
     .action(async (a: string, b: string, options: CompareOptions) => {

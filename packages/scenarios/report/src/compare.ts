@@ -147,7 +147,7 @@ function sideOf(report: Report, row: RegionRow): Side {
 }
 
 /** A metric that only one run has is a difference if it has too many samples for chance. */
-function isMetricDifferent({ countA, countB, p50, p99, distance }: MetricComparison): boolean {
+export function isMetricDifferent({ countA, countB, p50, p99, distance }: MetricComparison): boolean {
   return p50 === null
     ? Math.max(countA, countB) >= COMPARED_SAMPLES_MIN
     : p50.beyondNoise || p99?.beyondNoise === true || distance?.beyondNoise === true;

@@ -3,7 +3,7 @@ export type { Bounds } from "./bounds.ts";
 export { addedMsOf, caveatsOf, withCaveats } from "./caveats.ts";
 export { formatOf, percentText } from "./cells.ts";
 export { checkTitle } from "./check-title.ts";
-export { type Comparison, compareReports } from "./compare.ts";
+export { type Comparison, compareReports, isMetricDifferent } from "./compare.ts";
 export type { Cdf } from "./distribution-schema.ts";
 export { episodesOf, periodOfOutage } from "./episodes.ts";
 export { faultText } from "./faults-text.ts";

@@ -1,4 +1,4 @@
-// Compares two runs on a terminal: the verdict first, then caveats, every metric and other changes.
+// Compares two runs on a terminal: what changed, then caveats. The details add every metric, with its statistics.
 
 import { formatMs } from "@kvorum/base";
 import { checkTitle } from "@kvorum/report/check-title";
@@ -6,6 +6,7 @@ import type { Column } from "@kvorum/report/table";
 import { type Check, type Comparison, outcomeOf } from "@kvorum/scenario";
 import type { Paint } from "../../output/paint.ts";
 import { formatTable } from "../../output/table.ts";
+import { describeChanges, shareText } from "./describe-changes.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "metric", align: "left" },
@@ -18,7 +19,8 @@ const COLUMNS: readonly Column[] = [
   { title: "shift", align: "right" },
 ];
 
-const NOTES = [
+const BRIEF_NOTES = ["From A to B. Times are medians unless marked p99. --details shows every metric."];
+const DETAILED_NOTES = [
   "A → B. ≠: the difference exceeds sampling noise, or a check differs.",
   "distance: Kolmogorov-Smirnov, 0 to 1; shift: the mean change.",
 ];
@@ -26,27 +28,36 @@ const NOTES = [
 type MetricComparison = Comparison["figures"][number];
 
 /** Ends with a line break. */
-export function formatComparison(comparison: Comparison, paint: Paint): string {
-  const { verdicts, cautions, figures, shares, events, checksChanged, isDifferent } = comparison;
-  const regions = [...new Set(figures.map(({ region }) => region))];
+export function formatComparison(
+  comparison: Comparison,
+  paint: Paint,
+  { details }: { readonly details: boolean },
+): string {
+  const { verdicts, cautions, events, checksChanged, isDifferent } = comparison;
+  const [headline, ...changes] = isDifferent ? describeChanges(comparison) : ["No significant difference."];
   const sections = [
-    `${paint.strong(isDifferent ? "The difference is significant." : "No significant difference.")}\n`,
-    cautions.map((caution) => `${paint.warning(`setups differ: ${caution}`)}\n`).join(""),
-    ...regions.map((region) => `${paint.strong(region)}\n${metricsTable(comparison, region, paint)}`),
-    shares
-      .map((row) => `${row.region}: ${row.share} ${percent(row.a)} → ${percent(row.b)}${mark(row, paint)}\n`)
-      .join(""),
-    events.map(({ what, a, b }) => `${what}: ${a} → ${b}\n`).join(""),
-    checksChanged
-      .map(
-        ({ name, a, b }) =>
-          `${checkTitle(name)}: ${verdict(a, paint)} → ${verdict(b, paint)}${(a?.notJudged ?? b?.notJudged) === undefined ? paint.bad(" ≠") : ""}\n`,
-      )
-      .join(""),
-    verdicts.a === "passed" && verdicts.b === "passed" ? "" : `verdict: ${verdicts.a} → ${verdicts.b}\n`,
-    NOTES.map((note) => `${paint.faint(note)}\n`).join(""),
+    headline === undefined ? [] : [paint.strong(headline), ...changes],
+    checksChanged.map(
+      ({ name, a, b }) =>
+        `${checkTitle(name)}: ${verdict(a, paint)} → ${verdict(b, paint)}${details && (a?.notJudged ?? b?.notJudged) === undefined ? paint.bad(" ≠") : ""}`,
+    ),
+    events.filter(({ a, b }) => details || a !== b).map(({ what, a, b }) => `${what}: ${a} → ${b}`),
+    verdicts.a === "passed" && verdicts.b === "passed" ? [] : [`verdict: ${verdicts.a} → ${verdicts.b}`],
+    cautions.map((caution) => paint.warning(`setups differ: ${caution}`)),
+    ...(details ? detailSections(comparison, paint) : []),
+    (details ? DETAILED_NOTES : BRIEF_NOTES).map((note) => paint.faint(note)),
   ];
-  return sections.filter((section) => section !== "").join("\n");
+  return sections.flatMap((lines) => (lines.length === 0 ? [] : `${lines.join("\n")}\n`)).join("\n");
+}
+
+function detailSections(comparison: Comparison, paint: Paint): readonly (readonly string[])[] {
+  const regions = [...new Set(comparison.figures.map(({ region }) => region))];
+  return [
+    ...regions.map((region) => [paint.strong(region), metricsTable(comparison, region, paint).trimEnd()]),
+    comparison.shares.map(
+      (row) => `${row.region}: ${row.share} ${shareText(row.a)} → ${shareText(row.b)}${mark(row, paint)}`,
+    ),
+  ];
 }
 
 function metricsTable({ figures }: Comparison, region: string, paint: Paint): string {
@@ -89,8 +100,4 @@ function mark({ beyondNoise }: { readonly beyondNoise: boolean }, paint: Paint):
 function verdict(check: Check | null, paint: Paint): string {
   const texts = { passed: paint.good("✓"), failed: paint.bad("✗"), inconclusive: paint.warning("inconclusive") };
   return check === null ? "absent" : texts[outcomeOf(check)];
-}
-
-function percent(share: number): string {
-  return `${(share * 100).toFixed(1)}%`;
 }

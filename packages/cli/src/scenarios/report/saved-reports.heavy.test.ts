@@ -61,9 +61,17 @@ test("report show: a file that is not a report is rejected with exit code 2", as
   expect((await run("show", "reports/before/summary.md")).exitCode).toBe(2);
 });
 
-test("report compare: gives the verdict and setup differences first, then marks significant differences", async () => {
-  const { stdout, exitCode } = await run("compare", "reports/before", "reports/after");
-  expect(stdout).toMatch(/^The difference is significant\.\n\nsetups differ: seed: 7 in A, 8 in B\n/);
+test("report compare: opens with the largest change, and omits what did not change", async () => {
+  const { stdout } = await run("compare", "reports/before", "reports/after");
+  expect(stdout).toMatch(/^Write latency in Singapore rose from 231 ms to 462 ms/);
+  expect(stdout).toContain("asia-southeast1 eventualReadMs p50 < 10 ms: ✓ → ✗\n");
+  expect(stdout).toContain("setups differ: seed: 7 in A, 8 in B\n");
+  expect(stdout).not.toMatch(/strong ?read|lost writes|distance/i);
+  expect((await run("compare", "reports/before", "reports/before")).stdout).toMatch(/^No significant difference\./);
+});
+
+test("report compare --details: adds every metric, and marks significant differences", async () => {
+  const { stdout, exitCode } = await run("compare", "reports/before", "reports/after", "--details");
   expect(stdout).toMatch(/writeMs +101 → 5000 +6\.1 ms → 12\.2 ms +2\.00 ≠/);
   expect(stdout).toContain("asia-southeast1 eventualReadMs p50 < 10 ms: ✓ → ✗ ≠");
   expect(stdout).toContain("lost writes: 3 → 3");

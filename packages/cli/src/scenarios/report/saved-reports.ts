@@ -44,6 +44,7 @@ export async function runReportShow(context: CliContext, path: string, options: 
 }
 
 export interface CompareOptions extends OutputOptions {
+  readonly details?: boolean;
   readonly failOnDifference?: boolean;
 }
 
@@ -60,7 +61,7 @@ export async function runReportCompare(
     );
     return {
       document: comparison,
-      text: formatComparison(comparison, context.paint),
+      text: formatComparison(comparison, context.paint, { details: options.details === true }),
       exitCode: options.failOnDifference && comparison.isDifferent ? 1 : 0,
     };
   });
