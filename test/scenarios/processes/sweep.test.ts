@@ -123,7 +123,9 @@ test("sweep: --placement names no winner that built-in round trips cannot suppor
   expect(close.stdout).toMatch(
     /^Too close to call: 2 primary regions.*\n- eu-west-1.*\n- us-east-1.*\nNext: ap-northeast-1/m,
   );
-  expect(`${close.stdout}${written(workplace, "html")}`).not.toMatch(/best (primary|placement)/i);
+  expect(`${close.stdout}${written(workplace, "html")}`).not.toMatch(/best (primary|placement)|weighted p99/i);
+  // The remote half of the clients waits for a round trip of 74 ms. A mean of the two p99s would be half of that.
+  expect(close.stdout).toMatch(/slowest p99.*\n(.*\n)?1\. .* 7\d\.\d ms in Virginia .*\n2\. .* 7\d\.\d ms in Ireland /);
   expect(JSON.parse(written(workplace, "json"))).toMatchObject({ tooCloseToCall: 2 });
 
   expect((await sweep([], "eu-west-1,ap-northeast-1")).stdout).toContain(

@@ -283,6 +283,7 @@ function worstCertificate(
 export const CLUSTER_METRICS = {
   "weightedLatencyMs.p50": ms((run) => weightedLatencyMs(run, "p50")),
   "weightedLatencyMs.p99": ms((run) => weightedLatencyMs(run, "p99")),
+  "slowestLatencyMs.p99": ms((run) => largest(operationLatenciesOf(run, "p99").map(({ latencyMs }) => latencyMs))),
   "functionMs.p50": ms((run) => slowestFunctionMs(run, "p50")),
   "functionMs.p99": ms((run) => slowestFunctionMs(run, "p99")),
   "replicationLagMs.p50": ms((run) => worstLagMs(run, "p50")),

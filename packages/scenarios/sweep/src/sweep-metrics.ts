@@ -13,13 +13,16 @@ const FUNCTION = "of the slowest function workload, in the region where it is sl
 const LAG = "replication lag of the region that is furthest behind";
 const UTILIZATION = "utilization in the datacenter where it is highest";
 
+/** Only in sweep.json and sweep.csv: a mean of percentiles hides a slow region, so no table or chart shows it. */
+export const UNSHOWN_METRICS: readonly string[] = ["weightedLatencyMs.p99"];
+
 export const SWEEP_METRICS: readonly SweepMetric[] = (
   [
     ["timeAboveMs", "time above", "ms", "the time above the threshold of an expectation; of several, the longest"],
     ["functionMs.p50", "function p50", "ms", `the p50 ${FUNCTION}`],
     ["functionMs.p99", "function p99", "ms", `the p99 ${FUNCTION}`],
     ["weightedLatencyMs.p50", "weighted p50", "ms", `the p50 ${LATENCY}`],
-    ["weightedLatencyMs.p99", "weighted p99", "ms", `the p99 ${LATENCY}`],
+    ["slowestLatencyMs.p99", "slowest p99", "ms", "the highest p99 of any operation in any client region"],
     ["replicationLagMs.p50", "lag p50", "ms", LAG],
     ["replicationLagMs.p99", "lag p99", "ms", LAG],
     ["link.utilizationPercent", "busiest link", "%", "utilization of the busiest link between datacenters"],

@@ -1,5 +1,6 @@
 // A sweep with one row per point: a few columns for people, and all metrics as CSV.
 import { escapeControls, formatMs, formatNumber } from "@kvorum/base";
+import { placeOf } from "@kvorum/wan";
 import { isPlacement, outcomeText, type Sweep } from "./sweep.ts";
 import { SWEEP_METRICS, type SweepMetric } from "./sweep-metrics.ts";
 import { findMetric, isUnboundedAt, type PointMetric, type SweepPoint } from "./sweep-point.ts";
@@ -22,12 +23,8 @@ export function shownMetrics({ points, placement }: Sweep): readonly SweepMetric
 export function sweepColumns(sweep: Sweep): readonly SweepColumn[] {
   const placement = isPlacement(sweep);
   const omitted = placement
-    ? [
-        "replicationLagMs.p99",
-        "link.utilizationPercent",
-        ...(sweep.placement ? ["weightedLatencyMs.p99", "atRisk.entries"] : []),
-      ]
-    : ["weightedLatencyMs.p99", "atRisk.entries", "recovery.peakExposure.entries"];
+    ? ["functionMs.p99", "replicationLagMs.p99", "link.utilizationPercent", "atRisk.entries"]
+    : ["slowestLatencyMs.p99", "atRisk.entries", "recovery.peakExposure.entries"];
   const lastSteps = new Set(sweep.settings.map(({ path }) => path.split(".").at(-1)));
   const settings = sweep.settings.map(
     ({ path }, i): SweepColumn => ({
@@ -45,7 +42,7 @@ export function sweepColumns(sweep: Sweep): readonly SweepColumn[] {
         unit: unit === "ms" ? "" : unit,
         meaning,
         align: "right",
-        cell: (point) => (isUnboundedAt(point, name) ? "∞" : estimateText(findMetric(point, name), unit)),
+        cell: (point) => metricText(point, { name, unit }),
       }),
     );
   // Expectations are written for one primary region, and say little about another.
@@ -56,6 +53,13 @@ export function sweepColumns(sweep: Sweep): readonly SweepColumn[] {
     ...metrics,
     { heading: "result", unit: "", align: "left", cell: placement ? placementText : outcomeText },
   ];
+}
+
+/** The slowest p99 also names its region. */
+function metricText(point: SweepPoint, { name, unit }: Pick<SweepMetric, "name" | "unit">): string {
+  const text = isUnboundedAt(point, name) ? "∞" : estimateText(findMetric(point, name), unit);
+  const region = name === "slowestLatencyMs.p99" ? point.slowestRegion : null;
+  return region === null ? text : `${text} in ${placeOf(region)}`;
 }
 
 /** The mean, and the margin of its confidence interval where that exceeds 1%. A duration has its unit, which varies from cell to cell. */
