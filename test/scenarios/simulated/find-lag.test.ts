@@ -49,7 +49,7 @@ test("--find lag: an error status fails a script that asserts nothing, and its c
   ]);
   expect(sweep.points.at(-1)).toMatchObject({ ok: false, verdict: "failed", failures: [] });
   expect(page).toContain('aria-label="failures by lag"');
-  expect(page).toMatch(/<line class="limit".*>passes at \d/s);
+  expect(page).toMatch(/<line class="limit".* of-limit"[^>]*>passes at \d/s);
   expect(page.match(/<tr class="failing">/g)).toHaveLength(sweep.points.filter(({ ok }) => !ok).length);
   expect((await searchBug("token.ts", { isFixed: true })).sweep.lag).toEqual({ outcome: "passes", passesMs: 10_000 });
 });

@@ -99,7 +99,7 @@ function limitLine({ limit }: CurveChartOptions, xs: readonly number[]): Markup 
   }
   const isOnRight = x > xOf(0.5);
   return markup`<line class="limit" x1="${x}" x2="${x}" y1="${PLOT.top}" y2="${FOOT}"/>
-<text class="tick band-label" x="${x + (isOnRight ? -6 : 6)}" y="${PLOT.top + 14}" text-anchor=${isOnRight ? "end" : "start"}>${limit.label}</text>`;
+<text class="tick band-label of-limit" x="${x + (isOnRight ? -6 : 6)}" y="${PLOT.top + 14}" text-anchor=${isOnRight ? "end" : "start"}>${limit.label}</text>`;
 }
 
 /** A mark at every point, and a label where it does not overlap the previous one. */
