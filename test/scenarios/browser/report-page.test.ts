@@ -96,9 +96,10 @@ test("report page: on a phone the failed check is on the first screen, and every
   const box = await failed.boundingBox();
   expect(box && box.y + box.height).toBeLessThan(page.viewportSize()?.height ?? 0);
   const scrolling = await page
-    .locator(".scroll:has(table.regions)")
+    .locator(".scroll:has(table.regions, table.by-region)")
     .evaluateAll((areas) => areas.map((area) => area.scrollWidth > area.clientWidth));
   expect(new Set(scrolling)).toEqual(new Set([false]));
+  expect(await page.locator("table.by-region").first().textContent()).toContain("Singapore asia-southeast1");
 });
 
 for (const viewport of [

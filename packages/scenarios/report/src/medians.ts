@@ -1,5 +1,5 @@
 // The table that a report shows first: medians, which are reliable even with few samples. A run with several phases has a
-// column for each, since a median of the whole run would hide what changed.
+// column for each, since a median of the whole run would hide what changed. Lag also has its p99, which objectives usually bound.
 
 import { describeRoundTrips, placeOf } from "@kvorum/wan";
 import { legendOf } from "./caveats.ts";
@@ -20,6 +20,8 @@ interface MediansTable {
 /** With more rows, the table by phase does not fit a screen together with the answer. */
 const PHASE_ROWS_MAX = 18;
 
+const LAG_P99 = { name: "replicationLagMs.p99", heading: "lag p99" };
+
 /** The metrics that a run measured, with their headings. */
 export function mediansOf(report: Report): readonly { readonly name: string; readonly heading: string }[] {
   const isAbove0 = (name: string): boolean =>
@@ -38,9 +40,9 @@ export function comparedPhasesOf({ phases }: Report): readonly PhaseRow[] {
 }
 
 export function mediansTable(report: Report): MediansTable {
-  const metrics = mediansOf(report);
+  const metrics = mediansOf(report).flatMap((it) => (it.name === "replicationLagMs.p50" ? [it, LAG_P99] : it));
   const phases = comparedPhasesOf(report).map(({ name }) => name);
-  const byPhase = report.regions
+  const ofPhases = report.regions
     .flatMap(({ region }) =>
       metrics.map(({ name, heading }) => ({
         labels: [region, heading],
@@ -50,7 +52,10 @@ export function mediansTable(report: Report): MediansTable {
     .filter(({ results }) =>
       results.some((it) => it !== undefined && (it.high > 0 || !it.name.startsWith("operations."))),
     );
-  if (phases.length > 1 && byPhase.length <= PHASE_ROWS_MAX) {
+  const byPhase = [ofPhases, ofPhases.filter(({ labels }) => labels[1] !== LAG_P99.heading)].find(
+    ({ length }) => length <= PHASE_ROWS_MAX,
+  );
+  if (phases.length > 1 && byPhase !== undefined) {
     return { head: ["medians by phase", "", ...phases], rows: byPhase, note: noiseNote(report, byPhase) };
   }
   const rows = report.regions

@@ -1,17 +1,18 @@
 // The top of the page: the answer in words, and the tables of functions and medians.
 
 import { type Markup, markup, regionClass, ScrollArea } from "@kvorum/drawing";
+import { placeOf } from "@kvorum/wan";
 import { answerOf, type Paragraph, paragraphText } from "../answer.ts";
 import { resultText } from "../cells.ts";
 import { exceptionLines, functionsTable, statusLines } from "../functions.ts";
 import { EPISODES_SHOWN_MAX } from "../limits.ts";
-import { mediansTable, regionKey, roundTripsNote } from "../medians.ts";
+import { mediansTable, roundTripsNote } from "../medians.ts";
 import { isReportOk, type Report } from "../report.ts";
 import { coloredRegions } from "./colored-regions.ts";
 import { episodeLabel } from "./series-section.ts";
 
 /** Result columns that fit beside a chart. More go in another table. */
-const COLUMNS_MAX = 6;
+const COLUMNS_MAX = 7;
 
 /** Null when no client read or wrote anything, and nothing went wrong. */
 export function answerSection(report: Report): Markup | null {
@@ -42,6 +43,12 @@ function unbroken(text: string): string {
   return text.replace(/(?<=\d) (?=(?:ms|s|min|h|[kMG]?B)\b)/g, "\u00a0");
 }
 
+/** The place, as sentences name it, and the code, as settings do. */
+function regionLabel(region: string): Markup {
+  const place = placeOf(region);
+  return markup`<span class="dot"></span>${place}${place === region ? null : markup` <small>${region}</small>`}`;
+}
+
 /** Null without function workloads. */
 export function functionsSection(report: Report): Markup | null {
   const table = functionsTable(report);
@@ -51,7 +58,7 @@ export function functionsSection(report: Report): Markup | null {
   const { head, rows, labels } = table;
   const body = rows.map(
     ([name = "", region = "", ...cells]) =>
-      markup`<tr class="${regionClass(coloredRegions(report), region)} first"><th scope="row">${name}</th><th scope="row" class="metric"><span class="dot"></span>${region}</th>${cells.map((cell, i) => (i + 2 < labels ? markup`<th scope="row" class="metric">${cell}</th>` : markup`<td>${unbroken(cell)}</td>`))}</tr>`,
+      markup`<tr class="${regionClass(coloredRegions(report), region)} first"><th scope="row">${name}</th><th scope="row" class="metric">${regionLabel(region)}</th>${cells.map((cell, i) => (i + 2 < labels ? markup`<th scope="row" class="metric">${cell}</th>` : markup`<td>${unbroken(cell)}</td>`))}</tr>`,
   );
   const headings = head.map((heading, i) => markup`<th class=${i > 0 && i < labels ? "metric" : null}>${heading}</th>`);
   return markup`${ScrollArea({
@@ -67,14 +74,15 @@ export function mediansSection(report: Report): Markup {
   const size = Math.ceil((head.length - labels) / parts);
   const tables = Array.from({ length: parts }, (_, part) => {
     const inPart = <T>(cells: readonly T[]): readonly T[] => cells.slice(part * size, (part + 1) * size);
+    const headings = inPart(head.slice(labels));
     const body = rows.map(({ labels: [region = "", metric], results }, i) => {
       const isFirst = region !== rows[i - 1]?.labels[0];
-      return markup`<tr class="${regionClass(coloredRegions(report), region)} ${isFirst ? "first" : ""}"><th scope="row">${isFirst ? markup`<span class="dot"></span>${region}` : markup`<span class="unseen">${region}</span>`}</th>${metric === undefined ? null : markup`<th scope="row" class="metric">${metric}</th>`}${inPart(results).map((result) => markup`<td>${unbroken(resultText(result))}</td>`)}</tr>`;
+      return markup`<tr class="${regionClass(coloredRegions(report), region)} ${isFirst ? "first" : ""}"><th scope="row">${isFirst ? regionLabel(region) : markup`<span class="unseen">${region}</span>`}</th>${metric === undefined ? null : markup`<th scope="row" class="metric">${metric}</th>`}${inPart(results).map((result, column) => markup`<td data-label=${headings[column] ?? ""}>${unbroken(resultText(result))}</td>`)}</tr>`;
     });
     return ScrollArea({
       name: `Medians, table ${part + 1}`,
-      children: markup`<table class="medians"><thead><tr><th colspan=${labels}>${head[0] ?? ""}</th>${inPart(head.slice(labels)).map((heading) => markup`<th>${heading}</th>`)}</tr></thead><tbody>${body}</tbody></table>`,
+      children: markup`<table class="medians by-region"><thead><tr><th colspan=${labels}>${head[0] ?? ""}</th>${headings.map((heading) => markup`<th>${heading}</th>`)}</tr></thead><tbody>${body}</tbody></table>`,
     });
   });
-  return markup`${tables}${[regionKey(report), note, roundTripsNote(report), ...(report.warnings ?? [])].flatMap((text) => (text === "" ? [] : markup`<p class="note">${text}</p>`))}`;
+  return markup`${tables}${[note, roundTripsNote(report), ...(report.warnings ?? [])].flatMap((text) => (text === "" ? [] : markup`<p class="note">${text}</p>`))}`;
 }

@@ -28,16 +28,18 @@ header.run .facts > span { display: inline-block; font-size: 0.8rem; }
 .medians tbody :is(th, td) { border-bottom: 0; }
 .medians td { padding-inline: 0.5rem 0; }
 .medians thead th { padding-right: 0; }
+.medians small { color: var(--soft); font-size: 0.72rem; font-weight: 400; }
+@media (min-width: 48rem) { .medians small { display: block; } }
 .medians .first :is(th, td) { padding-top: 0.25rem; border-top: 1px solid var(--line); }
 .regions tbody th { vertical-align: top; }
 tr > th.metric { padding-left: 0.6rem; color: var(--soft); font-weight: 400; text-align: left; }
 @media screen and (width < 48rem) {
-  .regions, .regions tbody { display: block; }
-  .regions thead { position: absolute; width: 1px; overflow: hidden; clip-path: inset(50%); }
-  .regions tbody tr { display: grid; grid-template-columns: repeat(4, 1fr); padding-block: 0.25rem; border-bottom: 1px solid var(--line); }
-  .regions tbody tr > :is(th, td) { padding-inline: 0; border: 0; text-align: left; white-space: normal; }
-  .regions :is(tbody th, td[colspan]) { grid-column: 1 / -1; }
-  .regions td[data-label]::before { content: attr(data-label); display: block; color: var(--soft); font-size: 0.72rem; }
+  :is(.regions, .by-region), :is(.regions, .by-region) tbody { display: block; }
+  :is(.regions, .by-region) thead { position: absolute; width: 1px; overflow: hidden; clip-path: inset(50%); }
+  :is(.regions, .by-region) tbody tr { display: grid; grid-template-columns: repeat(4, 1fr); padding-block: 0.25rem; border-bottom: 1px solid var(--line); }
+  :is(.regions, .by-region) tbody tr > :is(th, td) { padding-inline: 0; border: 0; text-align: left; white-space: normal; }
+  :is(.regions, .by-region) :is(tbody th, td[colspan]) { grid-column: 1 / -1; }
+  :is(.regions, .by-region) td[data-label]::before { content: attr(data-label); display: block; color: var(--soft); font-size: 0.72rem; }
 }
 #failed strong { color: var(--bad); }
 #checks { margin-top: 1.1rem; }
