@@ -12,7 +12,9 @@ type Percentile = "p50" | "p99";
 export function describeChanges({ figures, shares }: Comparison): readonly string[] {
   const changed = figures.filter(isMetricDifferent).sort((a, b) => sizeMsOf(b) - sizeMsOf(a));
   // A detail metric, such as ship lag, mostly restates another.
-  const main = changed.filter(({ figure }) => !REGION_METRICS.some(({ name, isDetail }) => isDetail && name === figure));
+  const main = changed.filter(
+    ({ figure }) => !REGION_METRICS.some(({ name, isDetail }) => isDetail && name === figure),
+  );
   const shown = (main.length > 0 ? main : changed).slice(0, COMPARED_METRICS_SHOWN_MAX);
   const more = changed.length - shown.length;
   const shareSentences = (wanted: Comparison["shares"][number]["share"]): readonly string[] =>
