@@ -74,7 +74,7 @@ test.prop([fc.array(fc.integer({ min: 110, max: 250 }), { minLength: 1, maxLengt
         failsMs: next("from", edgeMs),
         failures: [`bug ${i} (1 time)`],
       })),
-      moreFailures: edgesMs.slice(5).length,
+      hasMoreFailures: edgesMs.length > 5,
     });
   },
 );
@@ -83,7 +83,19 @@ test("findLag: a failure has one limit, although a second region meets it at a h
   const found = await search((ms) => ({
     errors: [...(ms >= 500 ? [thrown("bug")] : []), ...(ms >= 700 ? [thrown("bug", "west")] : [])],
   }));
-  expect(found).toMatchObject({ limits: [{ failsMs: 500 }], moreFailures: 0 });
+  expect(found).toMatchObject({ limits: [{ failsMs: 500 }], hasMoreFailures: false });
+});
+
+test.each([
+  ["two messages that recur have two limits", { message: "a", count: 9 }, { message: "b", count: 9 }, 2],
+  ["a message that occurs once may contain an id", { message: "a", count: 1 }, { message: "b", count: 1 }, 1],
+  ["a rare message that becomes frequent", { message: "a", count: 1 }, { message: "a", count: 9 }, 1],
+  ["a count of several messages may include a later one", { message: null, count: 9 }, { message: "b", count: 9 }, 1],
+] as const)("findLag: from one line, %s", async (_, lower, higher, limits) => {
+  const found = await search((ms) => ({
+    errors: ms < 100 ? [] : [{ ...thrown("line"), messages: [{ text: "", ...(ms < 900 ? lower : higher) }] }],
+  }));
+  expect(found).toHaveProperty("limits.length", limits);
 });
 
 test("findLag: an error that occurs without lag counts only if it becomes clearly more frequent", async () => {

@@ -6,7 +6,7 @@
 import { magnitudeOf, type SettingRange, type SettingValue, settingValueOf } from "@kvorum/scenario/settings";
 import { type Boundary, boundaryOf, changesOf, findMiddle, type Outcomes } from "./find-boundary.ts";
 import { LAG_LIMITS_MAX, LAG_RANGE_MS, LAG_SCAN_STEPS } from "./limits.ts";
-import { failuresOf, type PointFailure } from "./point-failures.ts";
+import { failuresOf, isNewFailure, type PointFailure } from "./point-failures.ts";
 import type { SweepPoint } from "./sweep-point.ts";
 
 /** Two neighbouring lags, between which failures begin that no lower lag has. */
@@ -21,8 +21,8 @@ export interface LagLimit {
 interface FoundLimits extends Omit<LagLimit, "failures"> {
   /** The lowest first, at most LAG_LIMITS_MAX. */
   readonly limits: readonly LagLimit[];
-  /** The distinct failures that begin above the last limit. */
-  readonly moreFailures: number;
+  /** Whether further failures begin above the last limit. */
+  readonly hasMoreFailures: boolean;
 }
 
 /** Each lag is one that was tried. */
@@ -30,7 +30,11 @@ export type LagResult =
   | { readonly outcome: "passes" | "no_delayed_reads"; readonly passesMs: number }
   | { readonly outcome: "fails_without_lag" }
   | ({ readonly outcome: "fails_above" } & FoundLimits)
-  | ({ readonly outcome: "fails_in_range"; readonly lastFailsMs: number; readonly passesAgainMs: number } & FoundLimits);
+  | ({
+      readonly outcome: "fails_in_range";
+      readonly lastFailsMs: number;
+      readonly passesAgainMs: number;
+    } & FoundLimits);
 
 export interface LagSearch {
   readonly range: SettingRange;
@@ -108,9 +112,10 @@ function progressOf(points: ReadonlyMap<SettingValue, SweepPoint>): Progress {
   const tried = [...points]
     .map(([lag, point]) => ({ lag, failures: failuresOf(point, baseline) }))
     .sort((a, b) => lagMsOf(a.lag) - lagMsOf(b.lag));
+  const known: PointFailure[] = [];
   const onsets = tried.flatMap(({ lag, failures }, i): readonly Onset[] => {
-    const known = new Set(tried.slice(0, i).flatMap((lower) => lower.failures.map(({ id }) => id)));
-    const added = failures.filter(({ id }) => !known.has(id));
+    const added = failures.filter((failure) => isNewFailure(failure, known));
+    known.push(...added, ...failures.filter(({ message }) => message === null));
     return added.length === 0 ? [] : [{ interval: [tried[i - 1]?.lag ?? lag, lag], failures: added }];
   });
   return { outcomes: new Map(tried.map(({ lag, failures }) => [lag, failures.length === 0])), onsets };
@@ -155,8 +160,8 @@ function resultOf(
   if (first === undefined) {
     return { outcome: wasRead ? "passes" : "no_delayed_reads", passesMs: highMs };
   }
-  const more = new Set(onsets.slice(LAG_LIMITS_MAX).flatMap(({ failures }) => failures.map(({ id }) => id)));
-  const found = { passesMs: first.passesMs, failsMs: first.failsMs, limits, moreFailures: more.size };
+  const hasMoreFailures = onsets.length > limits.length;
+  const found = { passesMs: first.passesMs, failsMs: first.failsMs, limits, hasMoreFailures };
   const end = findEnd(outcomes);
   return end === undefined
     ? { outcome: "fails_above", ...found }

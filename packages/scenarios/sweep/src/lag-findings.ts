@@ -1,7 +1,7 @@
 // The result of a search for lag as sentences, the answer first.
 import { formatCount, formatExactMs, mustExist } from "@kvorum/base";
 import { type LagLimit, type LagResult, lagMsOf } from "./find-lag.ts";
-import { errorText, failuresOf } from "./point-failures.ts";
+import { errorFailuresOf, failuresOf } from "./point-failures.ts";
 import type { SweepPoint } from "./sweep-point.ts";
 
 /** The checks that a script's own code decides. */
@@ -22,10 +22,8 @@ export function lagLines(result: LagResult, path: string, points: readonly Sweep
   const isClean = baseline.errors.length === 0 && points.every(({ verdict }) => verdict !== "inconclusive");
   const passes = isClean ? "Passes" : "No new failure";
   const upTo = `up to ${formatExactMs(result.passesMs)} of ${lag}`;
-  const known =
-    baseline.errors.length === 0
-      ? []
-      : ["These errors occur even without added lag:", ...baseline.errors.map((it) => `- ${errorText(it, [])}`)];
+  const errors = baseline.errors.flatMap((it) => errorFailuresOf(it, [])).map(({ text }) => `- ${text}`);
+  const known = errors.length === 0 ? [] : ["These errors occur even without added lag:", ...errors];
   if (!("failsMs" in result)) {
     return [
       result.outcome === "passes"
@@ -47,9 +45,7 @@ export function lagLines(result: LagResult, path: string, points: readonly Sweep
       ...(i === 0 ? [] : [laterLimitLine(limit)]),
       ...limit.failures.map((text) => `- ${text}`),
     ]),
-    ...(result.moreFailures === 0
-      ? []
-      : [`Higher lags add ${formatCount(result.moreFailures, "more failure")}. Fix these first, and search again.`]),
+    ...(result.hasMoreFailures ? ["Higher lags add more failures. Fix these first, and search again."] : []),
     ...new Set(failing.flatMap(adviceLines)),
     ...(points.some(({ failures, saturated }) => failures.length > 0 || saturated)
       ? []

@@ -1,6 +1,6 @@
 // The exceptions and error statuses of a script at one point. They need not fail a check.
-import { sumOf } from "@kvorum/base";
-import type { FunctionRow, Report } from "@kvorum/report";
+import { mustExist, sumOf } from "@kvorum/base";
+import { type FunctionRow, groupExceptions, type Report } from "@kvorum/report";
 import { placeOf } from "@kvorum/wan";
 import { LAG_ERROR_RISE_MIN } from "./limits.ts";
 
@@ -14,6 +14,13 @@ export interface PointError {
   readonly count: number;
   /** The operations, or for a status the responses, among which it occurred. */
   readonly outOf: number;
+  /** Of an exception: its count by message. One line, such as an assertion in a shared helper, may report several bugs. */
+  readonly messages?: readonly ErrorMessage[];
+}
+
+interface ErrorMessage extends Pick<PointError, "text" | "count"> {
+  /** Without the function and the region; null if the count includes several messages. */
+  readonly message: string | null;
 }
 
 const ERROR_STATUS_MIN = 400;
@@ -50,28 +57,35 @@ function errorsOfFunction(rows: readonly FunctionRow[], region: string | null): 
     id: JSON.stringify([name, region, ...kind]),
     failureId: JSON.stringify([name, ...kind]),
   });
-  const exceptions = rows.flatMap((row) =>
-    row.exceptions
-      .filter(({ kind }) => !isStatus(row, kind))
-      .map(({ kind, place, text, count }) => ({
-        ...idsOf(kind, place),
-        text: `${subject} fails${place === null ? "" : ` at ${place}`}: ${text.replace(/^AssertionError: /, "")}`,
-        count,
-        outOf: sumOf(rows, ({ functionMs, failed }) => functionMs.count + failed),
-      })),
-  );
+  const thrown = rows.flatMap((row) => row.exceptions.filter(({ kind }) => !isStatus(row, kind)));
+  const exceptions = [...Map.groupBy(thrown, ({ kind, place }) => idsOf(kind, place).id).values()].map((same) => {
+    const { kind, place, text } = mustExist(same[0], "an exception");
+    const textOf = (message: string, isMixed: boolean): string =>
+      `${subject} fails${place === null ? "" : ` at ${place}`}${isMixed ? ", with different messages, the first" : ""}: ${message.replace(/^AssertionError: /, "")}`;
+    const messages = groupExceptions(same).map(({ total: { text, count, hasOtherTexts = false } }) => ({
+      text: textOf(text, hasOtherTexts),
+      count,
+      message: hasOtherTexts ? null : text,
+    }));
+    const isMixed = messages.some(({ message }) => message !== text);
+    return {
+      ...idsOf(kind, place),
+      text: textOf(text, isMixed),
+      count: sumOf(same, ({ count }) => count),
+      outOf: sumOf(rows, ({ functionMs, failed }) => functionMs.count + failed),
+      messages,
+    };
+  });
   const responses = rows.flatMap(({ statuses = {} }) => Object.entries(statuses));
-  const statuses = responses
+  const statuses = [...Map.groupBy(responses, ([status]) => status)]
     .filter(([status]) => Number(status) >= ERROR_STATUS_MIN)
-    .map(([status, count]) => ({
+    .map(([status, same]) => ({
       ...idsOf(status),
       text: `${subject} gets status ${status}`,
-      count,
+      count: sumOf(same, ([, count]) => count),
       outOf: sumOf(responses, ([, all]) => all),
     }));
-  return [...Map.groupBy([...exceptions, ...statuses], ({ id }) => id).values()].flatMap((same) =>
-    same.slice(0, 1).map((first) => ({ ...first, count: sumOf(same, ({ count }) => count) })),
-  );
+  return [...exceptions, ...statuses];
 }
 
 /** A server error fails its operation, and is among the statuses too. */

@@ -8,6 +8,9 @@ export interface PointFailure {
   /** Equal for the same failure at another point, and in another region. */
   readonly id: string;
   readonly text: string;
+  /** Of an exception: its message, or null for several. */
+  readonly message?: string | null;
+  readonly count?: number;
 }
 
 /** The checks that restate an exception. */
@@ -18,7 +21,7 @@ export function failuresOf(point: SweepPoint, baseline: readonly PointError[]): 
   const errors = addedErrors(point.errors, baseline);
   const checks = errors.length === 0 ? point.failures : otherChecksOf(point);
   return [
-    ...errors.map((error) => ({ id: error.failureId, text: errorText(error, baseline) })),
+    ...errors.flatMap((error) => errorFailuresOf(error, baseline)),
     ...checks.map((check) => ({
       id: checkIdOf(check),
       text: `${checkTitle(check.name)}: ${check.detail} (${check.seeds.length} of ${formatCount(point.seeds.length, "seed")})`,
@@ -29,13 +32,30 @@ export function failuresOf(point: SweepPoint, baseline: readonly PointError[]): 
   ];
 }
 
+/**
+ * Whether the failure is none of those that lower lags have. A message makes it another only if that is certain: one that occurs once
+ * may contain an id, and a count of several messages may include it.
+ */
+export function isNewFailure({ id, message = null, count = 1 }: PointFailure, known: readonly PointFailure[]): boolean {
+  const same = known.filter((it) => it.id === id);
+  const isDistinct = message !== null && count > 1;
+  return same.length === 0 || (isDistinct && same.every((it) => it.message !== null && it.message !== message));
+}
+
 /** The failed checks that the point's errors do not already describe. */
 export function otherChecksOf({ failures, errors }: SweepPoint): SweepPoint["failures"] {
   return failures.filter(({ name }) => errors.length === 0 || !EXCEPTION_CHECK.test(name));
 }
 
-export function errorText({ id, text, count }: PointError, baseline: readonly PointError[]): string {
-  const before = baseline.find((it) => it.id === id);
+/** One per message, unless the error also occurs without lag: only its total is known to have risen. */
+export function errorFailuresOf(error: PointError, baseline: readonly PointError[]): readonly PointFailure[] {
+  const before = baseline.find(({ id }) => id === error.id);
   const comparison = before === undefined ? "" : `, and ${before.count.toLocaleString("en-US")} without added lag`;
-  return `${text} (${formatCount(count, "time")}${comparison})`;
+  const parts = (before === undefined && error.messages) || [{ ...error, message: null }];
+  return parts.map(({ text, count, message }) => ({
+    id: error.failureId,
+    text: `${text} (${formatCount(count, "time")}${comparison})`,
+    message,
+    count,
+  }));
 }
