@@ -135,3 +135,5 @@ export const IMPORT_COUNT_MS = 2_000;
 export const IMPORT_CHUNK_BYTES: number = 512 * 1024;
 /** The changed metrics that `report compare` names without --details, so that they fit a screen with the checks. */
 export const COMPARED_METRICS_SHOWN_MAX = 10;
+/** The lines of a script's console output that a run shows: enough for a few deliberate ones, and not for one per request. */
+export const CONSOLE_LINES_SHOWN_MAX = 20;

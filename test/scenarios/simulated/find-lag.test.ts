@@ -114,6 +114,20 @@ test.for([
   expect(exitCode, stdout).toBe(code);
 });
 
+test.for([
+  ["run app.ts --on sim", "report.output.log", 20],
+  ["sweep app.ts --find lag=1s..2s --seeds 1..1", "sweep.output.log", 0],
+] as const)("%s keeps the script's output in %s, and shows %i lines of it", async ([command, file, shown]) => {
+  await using place = placeWith({ run: `[1, 2, 3].forEach((i) => console.log("visit", number, i)), ${EVENTUAL}` });
+  const { stdout, stderr } = await place.run(...command.split(" "), "--out", "out");
+  const logged = (text: string) => text.match(/^visit \d+ \d$/gm) ?? [];
+  expect(logged(stdout + stderr)).toHaveLength(shown);
+  expect(stdout).toContain(join("out", file));
+  const all = logged(readFileSync(join(place.directory, "out", file), "utf8"));
+  expect(all.length).toBeGreaterThan(20);
+  expect([all.slice(0, shown), all.length % 3]).toEqual([logged(stdout), 0]);
+});
+
 test("run --lag: delays every replica region but one that is named, and the report's command repeats it", async () => {
   await using place = placeWith({});
   const report = await place.json<Report>("run", "app.ts", "--on", "sim", "--lag", "Ireland=1s", "--lag", "5s");

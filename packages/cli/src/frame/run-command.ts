@@ -40,7 +40,7 @@ export async function runCommand(
   work: () => Promise<CommandReport | null>,
   signal?: AbortSignal,
 ): Promise<void> {
-  using _ = options.json ? divertConsole() : undefined;
+  using _ = options.json ? divertConsole("stderr") : undefined;
   try {
     const report = await work().finally(context.progress.clear);
     if (report !== null) {

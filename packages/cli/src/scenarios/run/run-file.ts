@@ -27,7 +27,9 @@ import {
 } from "@kvorum/scenario/loading";
 import { isTopologyPath, parseSettings } from "@kvorum/scenario/settings";
 import type { CliContext } from "../../frame/cli-context.ts";
+import { logConsole } from "../../frame/divert-console.ts";
 import { type OutputOptions, runInterruptible } from "../../frame/run-command.ts";
+import { CONSOLE_LINES_SHOWN_MAX } from "../../limits.ts";
 import { bestCaseLine } from "./best-case-line.ts";
 import { removeReport } from "./old-reports.ts";
 import { type ClockedRun, hasEmulatedWan, runLive, runOnSim } from "./run-on-clock.ts";
@@ -67,6 +69,10 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
     const out = resolve(context.directory, options.out ?? `reports/${loaded.scenario.name}`);
     requireOutputDirectory(out);
     await removeReport(out, { hasSeeds: false });
+    using output = logConsole(
+      { file: join(out, "report.output.log"), linesShownMax: CONSOLE_LINES_SHOWN_MAX },
+      options,
+    );
     const logPath = options.operationLog === undefined ? null : resolve(context.directory, options.operationLog);
     // Otherwise the directory is created with the report, after the run.
     if (logPath?.startsWith(join(out, sep))) {
@@ -116,7 +122,7 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
       const verdict = formatVerdict(report, { color: context.colour });
       return {
         document: report,
-        text: `${describeFiles(context, files)}${note === null ? "" : `\n${note}\n`}\n${bestCaseLine([report], options.file)}${verdict}\n`,
+        text: `${describeFiles(context, files, output.findFile())}${note === null ? "" : `\n${note}\n`}\n${bestCaseLine([report], options.file)}${verdict}\n`,
         exitCode: isReportOk(report) && !report.aborted ? 0 : 1,
       };
     } finally {
@@ -167,9 +173,14 @@ async function keepReport(report: Report, directory: string): Promise<ReportPath
 }
 
 /** Kept short, so that the results stay on the screen. */
-function describeFiles({ directory, paint }: CliContext, { html }: ReportPaths): string {
+function describeFiles(
+  { directory, paint }: CliContext,
+  { html }: ReportPaths,
+  outputFile: string | undefined,
+): string {
   const page = relative(directory, html);
-  return `${paint.faint("page      ")}${page}\n${paint.faint("details   ")}npx kvorum report show ${shellWord(dirname(page))}\n`;
+  const output = outputFile === undefined ? "" : `${paint.faint("output    ")}${relative(directory, outputFile)}\n`;
+  return `${output}${paint.faint("page      ")}${page}\n${paint.faint("details   ")}npx kvorum report show ${shellWord(dirname(page))}\n`;
 }
 
 export interface HistoryFile {

@@ -32,6 +32,7 @@ import {
   sweptRoutesOf,
 } from "@kvorum/sweep";
 import type { CliContext } from "../../frame/cli-context.ts";
+import { logConsole } from "../../frame/divert-console.ts";
 import { chooseRegionCodes } from "../../frame/region-arguments.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../../frame/run-command.ts";
 import { type Lags, lagAssignments, lagWords } from "../../input/lag-option.ts";
@@ -67,6 +68,7 @@ export async function runSweepCommand(context: CliContext, name: string, options
     };
     const out = resolve(context.directory, options.out ?? `reports/${scenario.name}-sweep`);
     requireOutputDirectory(out);
+    using output = logConsole({ file: join(out, "sweep.output.log"), linesShownMax: 0 }, options);
     const { on, seeds: range = { first: scenario.seed, last: scenario.seed + DEFAULT_SEEDS[on] - 1 } } = options;
     const command = commandOf(name, options);
     const startedAtMs = performance.now();
@@ -115,7 +117,10 @@ export async function runSweepCommand(context: CliContext, name: string, options
       sweep.lag?.outcome === "fails_without_lag" ||
       sweep.failuresAsWritten !== undefined ||
       (shared.isStrict && sweep.points.some((point) => hasPointFailed(point, plan)));
-    return { ...describe(context, sweep, out), ...(hasFailed && { exitCode: 1 as const }) };
+    return {
+      ...describe(context, sweep, { out, outputFile: output.findFile() }),
+      ...(hasFailed && { exitCode: 1 as const }),
+    };
   });
 }
 
@@ -200,7 +205,11 @@ async function writeSweep(sweep: Sweep, directory: string): Promise<void> {
   await writeOutputFile(join(directory, "sweep.html"), renderSweepPage(sweep));
 }
 
-function describe({ directory, paint }: CliContext, sweep: Sweep, out: string): CommandReport {
+function describe(
+  { directory, paint }: CliContext,
+  sweep: Sweep,
+  { out, outputFile }: { readonly out: string; readonly outputFile: string | undefined },
+): CommandReport {
   const { points, seeds, wallMs } = sweep;
   if (points.length === 0) {
     return { document: sweep, text: "The sweep stopped before any point had finished.\n", exitCode: 1 };
@@ -224,8 +233,10 @@ function describe({ directory, paint }: CliContext, sweep: Sweep, out: string): 
     ...(sweep.lag === undefined
       ? [`${table}${paint.faint(`${took}; ${method}`)}`, routesText(sweep, paint), findings]
       : [findings, paint.faint(`${took}; ${counted(seeds.length, "seed")} each`)]),
-    ["html", "csv"]
-      .map((kind) => `${paint.faint(kind.padEnd(6))}${relative(directory, join(out, `sweep.${kind}`))}`)
+    Object.entries({ html: join(out, "sweep.html"), csv: join(out, "sweep.csv"), log: outputFile })
+      .flatMap(([kind, file]) =>
+        file === undefined ? [] : `${paint.faint(kind.padEnd(6))}${relative(directory, file)}`,
+      )
       .join("\n"),
   ];
   return {
