@@ -25,15 +25,15 @@ export function divertConsole(diversion: Diversion): Disposable {
   return {
     [Symbol.dispose]: () => {
       globalThis.console = before;
-      setEnvironmentData(DIVERSION, null);
+      setEnvironmentData(DIVERSION, undefined);
     },
   };
 }
 
 /** For a worker, which has a console of its own. */
 export function inheritDivertedConsole(): void {
-  const diversion = getEnvironmentData(DIVERSION) as Diversion | null | undefined;
-  if (diversion != null) {
+  const diversion = getEnvironmentData(DIVERSION) as Diversion | undefined;
+  if (diversion !== undefined) {
     divertConsole(diversion);
   }
 }

@@ -17,7 +17,7 @@ interface MediansTable {
   readonly note: string;
 }
 
-/** With more rows, the table by phase does not fit a screen together with the answer. */
+/** With more rows of medians, the table by phase does not fit a screen together with the answer. */
 const PHASE_ROWS_MAX = 18;
 
 const LAG_P99 = { name: "replicationLagMs.p99", heading: "lag p99" };
@@ -39,10 +39,12 @@ export function comparedPhasesOf({ phases }: Report): readonly PhaseRow[] {
   return recorded.filter(({ name }) => name !== "probe").length > 1 ? recorded : [];
 }
 
-export function mediansTable(report: Report): MediansTable {
-  const metrics = mediansOf(report).flatMap((it) => (it.name === "replicationLagMs.p50" ? [it, LAG_P99] : it));
+export function mediansTable(report: Report, { hasLagP99 } = { hasLagP99: true }): MediansTable {
+  const metrics = mediansOf(report).flatMap((it) =>
+    hasLagP99 && it.name === "replicationLagMs.p50" ? [it, LAG_P99] : it,
+  );
   const phases = comparedPhasesOf(report).map(({ name }) => name);
-  const ofPhases = report.regions
+  const byPhase = report.regions
     .flatMap(({ region }) =>
       metrics.map(({ name, heading }) => ({
         labels: [region, heading],
@@ -52,10 +54,7 @@ export function mediansTable(report: Report): MediansTable {
     .filter(({ results }) =>
       results.some((it) => it !== undefined && (it.high > 0 || !it.name.startsWith("operations."))),
     );
-  const byPhase = [ofPhases, ofPhases.filter(({ labels }) => labels[1] !== LAG_P99.heading)].find(
-    ({ length }) => length <= PHASE_ROWS_MAX,
-  );
-  if (phases.length > 1 && byPhase !== undefined) {
+  if (phases.length > 1 && byPhase.filter(({ labels }) => labels[1] !== LAG_P99.heading).length <= PHASE_ROWS_MAX) {
     return { head: ["medians by phase", "", ...phases], rows: byPhase, note: noiseNote(report, byPhase) };
   }
   const rows = report.regions

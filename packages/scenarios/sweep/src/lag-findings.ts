@@ -65,7 +65,12 @@ function laterLimitLine({ passesMs, failsMs }: LagLimit): string {
 function gapsOf(points: readonly SweepPoint[], baseline: SweepPoint): readonly SweepPoint[] {
   const ids = points.map((point) => failuresOf(point, baseline.errors).map(({ id }) => id));
   return points.filter(
-    ({ ok }, i) => ok && !new Set(ids.slice(0, i).flat()).isDisjointFrom(new Set(ids.slice(i).flat())),
+    ({ ok }, i) =>
+      ok &&
+      ids
+        .slice(0, i)
+        .flat()
+        .some((id) => ids.slice(i).flat().includes(id)),
   );
 }
 

@@ -35,13 +35,14 @@ export function formatComparison(
 ): string {
   const { verdicts, cautions, events, checksChanged, isDifferent } = comparison;
   const [headline, ...changes] = isDifferent ? describeChanges(comparison) : ["No significant difference."];
+  const untested = events.filter(({ a, b }) => details || a !== b).map(({ what, a, b }) => `${what}: ${a} → ${b}`);
   const sections = [
     headline === undefined ? [] : [paint.strong(headline), ...changes],
     checksChanged.map(
       ({ name, a, b }) =>
         `${checkTitle(name)}: ${verdict(a, paint)} → ${verdict(b, paint)}${details && (a?.notJudged ?? b?.notJudged) === undefined ? paint.bad(" ≠") : ""}`,
     ),
-    events.filter(({ a, b }) => details || a !== b).map(({ what, a, b }) => `${what}: ${a} → ${b}`),
+    untested.length === 0 ? [] : [paint.faint("Not tested for significance:"), ...untested],
     verdicts.a === "passed" && verdicts.b === "passed" ? [] : [`verdict: ${verdicts.a} → ${verdicts.b}`],
     cautions.map((caution) => paint.warning(`setups differ: ${caution}`)),
     ...(details ? detailSections(comparison, paint) : []),
