@@ -58,7 +58,7 @@ export function functionsSection(report: Report): Markup | null {
   const { head, rows, labels } = table;
   const body = rows.map(
     ([name = "", region = "", ...cells]) =>
-      markup`<tr class="${regionClass(coloredRegions(report), region)} first"><th scope="row">${name}</th><th scope="row" class="metric">${regionLabel(region)}</th>${cells.map((cell, i) => (i + 2 < labels ? markup`<th scope="row" class="metric">${cell}</th>` : markup`<td>${unbroken(cell)}</td>`))}</tr>`,
+      markup`<tr class="${regionClass(coloredRegions(report), region)} first"><th scope="row">${name}</th><th scope="row" class="metric"><span class="dot"></span>${placeOf(region)}</th>${cells.map((cell, i) => (i + 2 < labels ? markup`<th scope="row" class="metric">${cell}</th>` : markup`<td>${unbroken(cell)}</td>`))}</tr>`,
   );
   const headings = head.map((heading, i) => markup`<th class=${i > 0 && i < labels ? "metric" : null}>${heading}</th>`);
   return markup`${ScrollArea({
@@ -81,7 +81,7 @@ export function mediansSection(report: Report): Markup {
     });
     return ScrollArea({
       name: `Medians, table ${part + 1}`,
-      children: markup`<table class="medians by-region"><thead><tr><th colspan=${labels}>${head[0] ?? ""}</th>${headings.map((heading) => markup`<th>${heading}</th>`)}</tr></thead><tbody>${body}</tbody></table>`,
+      children: markup`<table class="medians by-region" data-label=${head[0] ?? ""}><thead><tr><th colspan=${labels}>${head[0] ?? ""}</th>${headings.map((heading) => markup`<th>${heading}</th>`)}</tr></thead><tbody>${body}</tbody></table>`,
     });
   });
   return markup`${tables}${[note, roundTripsNote(report), ...(report.warnings ?? [])].flatMap((text) => (text === "" ? [] : markup`<p class="note">${text}</p>`))}`;

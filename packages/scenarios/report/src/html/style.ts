@@ -39,7 +39,8 @@ tr > th.metric { padding-left: 0.6rem; color: var(--soft); font-weight: 400; tex
   :is(.regions, .by-region) tbody tr { display: grid; grid-template-columns: repeat(4, 1fr); padding-block: 0.25rem; border-bottom: 1px solid var(--line); }
   :is(.regions, .by-region) tbody tr > :is(th, td) { padding-inline: 0; border: 0; text-align: left; white-space: normal; }
   :is(.regions, .by-region) :is(tbody th, td[colspan]) { grid-column: 1 / -1; }
-  :is(.regions, .by-region) td[data-label]::before { content: attr(data-label); display: block; color: var(--soft); font-size: 0.72rem; }
+  .medians.by-region tbody tr > :is(th, td) { border: 0; }
+  .by-region::before, :is(.regions, .by-region) td[data-label]::before { content: attr(data-label); display: block; color: var(--soft); font-size: 0.72rem; }
 }
 #failed strong { color: var(--bad); }
 #checks { margin-top: 1.1rem; }
