@@ -14,8 +14,8 @@ const BUGS = join(ROOT, "test/scenarios/simulated/lag-bugs");
 const ROUNDS = 3;
 const RATIO_MAX = 15;
 const BUGS_RATIO_MAX = 3;
-/** It draws a function for each bug. */
-const BUGS_SEED = 2;
+/** It draws three bugs, in a function each. */
+const BUGS_SEED = 5;
 
 const scripts = process.argv.length > 2 ? process.argv.slice(2) : readdirSync(BUGS).map((name) => join(BUGS, name));
 const out = mkdtempSync(join(tmpdir(), "kvorum-bench-"));
@@ -23,9 +23,9 @@ try {
   for (const script of scripts) {
     compare(basename(script), { run: ["run", script, "--on", "sim"], search: searchOf(script) }, RATIO_MAX);
   }
-  const [one, three] = [1, 3].map((count) => {
-    const script = join(out, `bugs-${count}.ts`);
-    writeFileSync(script, drawLagBugs(BUGS_SEED, count).script);
+  const [one, three] = [1, 3].map((bugsMax) => {
+    const script = join(out, `bugs-${bugsMax}.ts`);
+    writeFileSync(script, drawLagBugs(BUGS_SEED, { bugsMax }).script);
     return searchOf(script);
   });
   compare("planted bugs", { one, three }, BUGS_RATIO_MAX);

@@ -23,11 +23,12 @@ const REGIONS = ["near", "far"];
 /**
  * The bugs are in a function each, or steps of one function or of the play. There a failure ends the later steps, so those have the
  * lower limits, and are a factor of 2.5 apart: the search promises no more.
+ * @param options.bugsMax the other bugs are fixed, and the script is otherwise the same
  * @returns the bugs with the lowest limit first
  */
 export function drawLagBugs(
   seed: number,
-  count = 1 + (seed % 3),
+  { bugsMax } = { bugsMax: 3 },
 ): { readonly script: string; readonly bugs: readonly PlantedBug[] } {
   const prng = createPrng(seed, "lag bugs");
   const shape = pick(prng, ["functions", "functions", "steps", "play"] as const);
@@ -35,10 +36,10 @@ export function drawLagBugs(
   const clients = shape === "play" ? [pick(prng, REGIONS)] : pick(prng, [["near"], ["far"], REGIONS]);
   const oneWayMs = Math.min(...clients.map((region) => (rttsMs[REGIONS.indexOf(region)] ?? 0) / 2));
   let limitMs = prng.integer(200, 500);
-  const bugs = Array.from({ length: count }, (_, i) => {
+  const bugs = Array.from({ length: 1 + (seed % 3) }, (_, i) => {
     limitMs = Math.round(limitMs * (i === 0 ? 1 : (shape === "functions" ? 1.15 : 2.6) + 1.5 * prng.float()));
     const { code, symptom } = pick(prng, shape === "play" ? SYMPTOMS.slice(0, 2) : SYMPTOMS)(i);
-    const step = `{\n  const value = await readBack(kv, ${limitMs - oneWayMs});\n  ${code}\n}`;
+    const step = `{\n  const value = await readBack(kv, ${limitMs - oneWayMs}, "${i < bugsMax ? "eventual" : "strong"}");\n  ${code}\n}`;
     return { limitMs, symptom, step };
   });
   const steps = bugs.map(({ step }) => step).reverse();
@@ -65,11 +66,11 @@ let keys = 0;
 function mustHave(value, message) {
   assert.ok(value, message);
 }
-async function readBack(kv, pauseMs) {
+async function readBack(kv, pauseMs, consistency) {
   const key = ["key", keys++];
   await kv.set(key, ${JSON.stringify(Object.fromEntries(NOUNS.map((noun) => [noun, "tea"])))});
   await new Promise((resolve) => setTimeout(resolve, pauseMs));
-  return (await kv.get(key, { consistency: "eventual" })).value;
+  return (await kv.get(key, { consistency })).value;
 }
 ${bodies.map((body, i) => `async function f${i}(kv) {\n${body}\n}`).join("\n")}
 export const scenario = defineScenario({
@@ -77,7 +78,7 @@ export const scenario = defineScenario({
   workloads: [${workloads.join(",\n")}],
 }${shape === "play" ? `, ${play}` : ""});
 `;
-  return { script, bugs };
+  return { script, bugs: bugs.slice(0, bugsMax) };
 }
 
 function pick<T>(prng: Prng, choices: readonly T[]): T {
