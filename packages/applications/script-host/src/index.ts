@@ -9,5 +9,13 @@ export { hasLoadedPackages, type ModuleLoader } from "./module-loader.ts";
 export { PrivateStores } from "./private-stores.ts";
 export type { RealWaits } from "./real-waits.ts";
 export { prepareProcess, ScriptHost } from "./script-host.ts";
-export { type Call, type CallSink, exceptionText, type FailedCall, type RealWait, type RequestMeter, type Task } from "./task.ts";
+export {
+  type Call,
+  type CallSink,
+  exceptionText,
+  type FailedCall,
+  type RealWait,
+  type RequestMeter,
+  type Task,
+} from "./task.ts";
 export { type FollowedRedirects, type RequestSummary, TaskRequests } from "./task-requests.ts";

@@ -1,8 +1,9 @@
 // Finds when and where a check failed. The samples that exceeded its bound are grouped by the faults that they met, and the largest
 // group gives the time and the faults. That is coincidence in time, as in an episode, and no proof of a cause.
-import { type Check, EPISODE_DELAY_MS_MAX, type Measured, type Violation } from "@kvorum/report";
+import { type Check, EPISODE_DELAY_MS_MAX, type Violation } from "@kvorum/report";
 import type { FunctionRecord } from "../recording/function-record.ts";
 import { roundMs } from "./exposure.ts";
+import { FaultPeriods, type Faults, faultPeriodsOf } from "./fault-periods.ts";
 
 /** A sample that exceeded a bound. Times are since the start of the load, and `toMs` is infinite if it never ended. */
 export interface Excess {
@@ -12,12 +13,13 @@ export interface Excess {
   readonly toMs: number;
 }
 
-type Faults = Pick<Measured, "faults" | "recoveries">;
-
 /** The check as it is if there are no samples. */
 export function withViolation(check: Check, metric: string, samples: readonly Excess[], report: Faults): Check {
   const byRegion = new Map(
-    [...new Set(samples.map(({ region }) => region))].map((it) => [it, faultPeriodsOf(report, it)]),
+    [...new Set(samples.map(({ region }) => region))].map((it) => [
+      it,
+      faultPeriodsOf(report, { region: it, graceMs: EPISODE_DELAY_MS_MAX }),
+    ]),
   );
   const faultsOf = ({ region, fromMs, toMs }: Excess): readonly number[] =>
     byRegion.get(region)?.flatMap((it) => (it.fromMs <= toMs && fromMs < it.toMs ? it.fault : [])) ?? [];
@@ -51,30 +53,19 @@ export function withFunctionViolation(
   run: {
     readonly script: Readonly<Record<"functions" | "jobs", { readonly records: readonly FunctionRecord[] }>> | null;
     readonly recorder: { readonly originAtMs: number };
+    readonly sharing: { readonly hasEarlierFaults: boolean };
     readonly report: Faults;
   },
 ): Check {
   const [, name, claim] = /^(?:function|job) (.*): (no assertion failed|it succeeds)$/.exec(check.name) ?? [];
+  const { originAtMs } = run.recorder;
+  const faults = new FaultPeriods(run.report, { ...run.sharing, originAtMs });
   const timesMsOf = (record: FunctionRecord): readonly number[] =>
     claim === "it succeeds"
-      ? record.operations.flatMap((it) =>
-          it.exception !== null && it.errorCode === null ? it.intendedAtMs - run.recorder.originAtMs : [],
-        )
+      ? record.failures.flatMap((it) => (faults.explainAny(it.failedCalls) ? [] : it.intendedAtMs - originAtMs))
       : record.assertionTimesMs;
   const samples = [...(run.script?.functions.records ?? []), ...(run.script?.jobs.records ?? [])]
     .filter((record) => !check.ok && record.name === name)
     .flatMap((record) => timesMsOf(record).map((atMs) => ({ region: record.region, fromMs: atMs, toMs: atMs })));
   return withViolation(check, "function.failed", samples, run.report);
-}
-
-/** Each from its injection until shortly after the region had caught up. */
-function faultPeriodsOf(
-  { faults, recoveries = [] }: Faults,
-  region: string | undefined,
-): readonly (Excess & { readonly fault: number })[] {
-  return faults.flatMap(({ kind, atMs, endedAtMs, failure }, fault) => {
-    const { catchUpMs = 0 } = recoveries.find((it) => it.fault === fault && it.region === region) ?? {};
-    const toMs = (endedAtMs ?? Infinity) + (catchUpMs ?? Infinity) + EPISODE_DELAY_MS_MAX;
-    return failure === null && kind !== "heal" ? { fault, fromMs: atMs, toMs } : [];
-  });
 }

@@ -18,12 +18,13 @@ interface RouteRecorderOptions {
 }
 
 /** Mutable; written by its meter. Times are on the run's clock. */
-interface RouteRequest extends Pick<FunctionOperation, "outcome" | "durationMs" | "roundTrips"> {
+interface RouteRequest extends Pick<FunctionOperation, "outcome" | "roundTrips"> {
   readonly operation: FunctionOperation;
   readonly path: Path;
   /** Of the copy that handles it. */
   readonly region: string;
   readonly sentAtMs: number;
+  durationMs: number;
   weakestRead: RouteMetrics["weakestRead"];
 }
 
