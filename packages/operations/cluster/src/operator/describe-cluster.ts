@@ -4,10 +4,10 @@ import { rpoExposureOf } from "@kvorum/measurements/rpo-exposure";
 import type { Configuration } from "@kvorum/raft";
 import { findLeader } from "@kvorum/replica";
 import type { Topology } from "@kvorum/wan";
-import type { ClusterStatus, DatacenterStatus } from "../cluster.ts";
+import type { ClusterNodeStatus, ClusterStatus, DatacenterStatus } from "../cluster.ts";
 import { findNewest } from "./find-newest.ts";
 import { groupByHistory } from "./histories.ts";
-import { lagEntriesOf } from "./lag-entries.ts";
+import { isOfOneHistory, lagEntriesOf } from "./lag-entries.ts";
 
 /** One datacenter's response, before comparison with the others. */
 export type DatacenterAnswer = Omit<DatacenterStatus, "learner" | "lagEntries">;
@@ -19,7 +19,7 @@ export function describeCluster(
 ): ClusterStatus {
   const nodes = answered.flatMap(({ node }) => (node === null ? [] : [node]));
   const newest = findNewest(nodes);
-  const leader = findLeader(nodes);
+  const leader = findCurrentLeader(nodes);
   // The indexes of another history say nothing about the data at risk.
   const foreign = groupByHistory(nodes).flatMap((group) =>
     leader === undefined || group.nodes.includes(leader) ? [] : group.nodes,
@@ -38,4 +38,11 @@ export function describeCluster(
       learner: ![...configuration.voters, ...configuration.outgoing].includes(answer.datacenter),
     })),
   };
+}
+
+/** A leader that a forced failover has replaced keeps its role while it is cut off, even if the new epoch has no leader. */
+function findCurrentLeader(nodes: readonly ClusterNodeStatus[]): ClusterNodeStatus | undefined {
+  const leader = findLeader(nodes);
+  const newest = leader && findNewest(nodes.filter((node) => isOfOneHistory(node, leader)));
+  return newest !== undefined && leader !== undefined && newest.epoch > leader.epoch ? undefined : leader;
 }
