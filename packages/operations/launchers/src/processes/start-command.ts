@@ -9,9 +9,9 @@ export function startCommandOf(record: ClusterRecord): string {
   return isStopped(record) ? `${upCommandOf(record)} --detach` : restartStepsOf(record);
 }
 
-/** Starts it again in the foreground. */
-export function upCommandOf({ directory, upOptions = [] }: ClusterRecord): string {
-  return `kvorum up --data ${[directory, ...upOptions].map(shellWord).join(" ")}`;
+/** Starts it again in the foreground. @param options.resumesData false: an empty cluster with the same options */
+export function upCommandOf({ directory, upOptions = [] }: ClusterRecord, { resumesData = true } = {}): string {
+  return ["kvorum", "up", ...(resumesData ? ["--data", directory] : []), ...upOptions].map(shellWord).join(" ");
 }
 
 /** @throws KvorumError invalid_argument — it is stopped */

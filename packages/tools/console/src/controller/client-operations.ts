@@ -35,16 +35,18 @@ export class ClientOperations {
     this.#options = options;
   }
 
-  /** @throws KvorumError — the client cannot be opened */
+  /** Its time excludes the opening of the client, unless that fails. Never rejects. */
   async perform(id: number, act: ClientAction): Promise<ActionEnd> {
     if (act.kind === "set" && act.reader !== undefined) {
       // A reader that connected only after the write would give the write time to reach it. Its read reports any failure.
       void this.#use(act.reader, async () => {}).catch(() => {});
     }
-    return await this.#use(act, async (kv) => {
-      const fromMs = this.#nowMs;
-      return await this.#call(id, act, kv).catch((error) => endOf(failedOutcome(error), { fromMs, toMs: this.#nowMs }));
-    });
+    let fromMs = this.#nowMs;
+    const call = (kv: ClusterKv): Promise<ActionEnd> => {
+      fromMs = this.#nowMs;
+      return this.#call(id, act, kv);
+    };
+    return await this.#use(act, call).catch((error) => endOf(failedOutcome(error), { fromMs, toMs: this.#nowMs }));
   }
 
   async #call(id: number, act: ClientAction, kv: ClusterKv): Promise<ActionEnd> {

@@ -1,5 +1,5 @@
 // The page's clients, each in one region at a time. A client that moves keeps its session, so its reads stay monotonic.
-import type { Region } from "@kvorum/base";
+import { codeOf, type Region } from "@kvorum/base";
 import type { Cluster, ClusterKv } from "@kvorum/cluster";
 import type { KvObserver } from "@kvorum/sdk";
 import { resolveClientRegion } from "@kvorum/wan";
@@ -39,7 +39,7 @@ export class Clients {
     try {
       return await work(await client.kv);
     } catch (error) {
-      await this.#forgetUnopened(name, client);
+      await this.#forgetUnusable(name, client, error);
       throw error;
     } finally {
       client.operations -= 1;
@@ -71,13 +71,13 @@ export class Clients {
     return client;
   }
 
-  /** Drops a client that failed to open, so that the next call retries. */
-  async #forgetUnopened(name: string, client: Client): Promise<void> {
+  /** Drops a client that failed to open or lost its session, so that the next call opens a new one. */
+  async #forgetUnusable(name: string, client: Client, error: unknown): Promise<void> {
     const isOpen = await client.kv.then(
       () => true,
       () => false,
     );
-    if (!isOpen && this.#byName.get(name) === client) {
+    if ((!isOpen || codeOf(error) === "bookmark_lost") && this.#byName.get(name) === client) {
       this.#byName.delete(name);
     }
   }

@@ -152,7 +152,9 @@ test("watched key: every region shows its own value, first the old one and then 
 });
 
 test("partition: is reported however it was injected, the region lags, and healing ends it", async () => {
-  const { cluster, until, events, scene, inflict } = await onStage();
+  const { cluster, until, events, scene, samples, inflict } = await onStage();
+  // Until a new replica has had a round trip to the leader, its age is unknown.
+  await until(() => samples()[4]);
   await cluster.inflict({ kind: "partition", a: SINGAPORE, b: null, oneWay: false });
   const broken = await until(() => events().find((event) => event.kind === "broken"));
   expect(broken).toMatchObject({

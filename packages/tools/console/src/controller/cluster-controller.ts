@@ -114,8 +114,8 @@ export class ClusterController {
   }
 
   /** Starts the action; its outcome is published as an update. @returns the record for a replay */
-  act(act: UserAction): TimedAction {
-    const done = { id: this.#lastId + 1, atMs: this.nowMs, act };
+  act(act: UserAction, pageId?: string): TimedAction {
+    const done = { id: this.#lastId + 1, atMs: this.nowMs, act, ...(pageId !== undefined && { pageId }) };
     this.repeat(done);
     return done;
   }
@@ -127,13 +127,13 @@ export class ClusterController {
     void this.#execute(done);
   }
 
-  async #execute({ id, atMs, act }: TimedAction): Promise<void> {
+  async #execute({ id, atMs, act, pageId }: TimedAction): Promise<void> {
     const result = await this.#perform(id, act).catch(failedOutcome);
     const end = "outcome" in result ? result : endOf(result, { fromMs: atMs, toMs: this.nowMs });
     this.#tell({ kind: "ended", id, ...end });
     if (act.kind === "set" && act.reader !== undefined && end.outcome.kind === "written") {
       // It is not recorded, since a replay of the write starts it again.
-      this.act({ kind: "get", key: act.key, ...act.reader });
+      this.act({ kind: "get", key: act.key, ...act.reader }, pageId);
     }
   }
 
@@ -184,7 +184,8 @@ export class ClusterController {
     const run = this.scenarios.run;
     const watched = this.#watched?.results ?? null;
     const starting = this.#startingNodes.update(status, atMs);
-    const lagMsOf = (region: string): number | null => this.#lags.lagMsOf(region, status);
+    const samples = await this.#sample(status, atMs);
+    const lagMsOf = (region: string): number | null => this.#lags.lagMsOf(region, atMs);
     const lost = this.#branches.updateLost(status);
     const scene = sceneOf({ atMs, topology, status, starting, links, slowDisks, lost, watched, run, lagMsOf });
     const events = eventsBetween(this.#scene, scene);
@@ -194,28 +195,21 @@ export class ClusterController {
       ...events.map((event) => ({ kind: "event", event }) as const),
       { kind: "scene", scene },
       ...(flows.length > 0 ? [{ kind: "flows", flows } as const] : []),
+      ...samples,
     ]);
-    this.#sample(scene, status);
     this.#traces.poll(status, lost);
     await this.#branches.poll(scene);
   }
 
-  #sample({ atMs, regions }: Scene, status: ClusterStatus): void {
-    if (atMs - this.#sampledAtMs >= SAMPLE_MS) {
-      this.#sampledAtMs = atMs;
-      void this.#lags.poll(status); // for the next sample: a paused node must not delay this one
-      const ages = regions.map((it) => ({
-        region: it.region,
-        ageMs: it.ageMs,
-        lagMs: it.lagMs ?? null,
-      }));
-      this.#onUpdates([
-        {
-          kind: "sample",
-          sample: { atMs, hasWrites: this.#lags.hasWrites, regions: ages, latencies: this.#latencies.take() },
-        },
-      ]);
+  /** Empty unless a sample is due. */
+  async #sample(status: ClusterStatus, atMs: number): Promise<readonly Update[]> {
+    if (atMs - this.#sampledAtMs < SAMPLE_MS) {
+      return [];
     }
+    this.#sampledAtMs = atMs;
+    const regions = await this.#lags.sample(status, atMs);
+    const { hasWrites } = this.#lags;
+    return [{ kind: "sample", sample: { atMs, hasWrites, regions, latencies: this.#latencies.take() } }];
   }
 
   #tell(event: Event): void {

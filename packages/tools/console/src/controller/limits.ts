@@ -28,7 +28,7 @@ export const SHOWN_CHARACTERS_MAX = 200;
 /** Versionstamps of lost writes that are published. The lost-write certificate has all of them. */
 export const LOST_SHOWN_MAX = 100;
 
-/** The lag of a region's latest entry stays in the chart for this long, so that a single write draws a line. */
-export const LAG_SHOWN_MS = 2_000;
+/** Samples of the commit index that are kept for a lagging region: over an hour of steady writes. Later entries count as younger. */
+export const BACKLOG_COMMITS_MAX = 16_384;
 /** One round of operations per region and sample. It ends by itself, since its page may be closed. */
 export const LIGHT_TRAFFIC = { everyMs: SAMPLE_MS, durationMs: 60_000 } as const;

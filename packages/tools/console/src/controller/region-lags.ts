@@ -1,68 +1,114 @@
-// The replication lag of each region for the chart: from the commit of its latest entry until it was applied there. A node's status
-// cannot tell that, since a replica knows nothing of the entries that are still on the link.
+// The replication lag of each region: how long ago the oldest entry that it lacks was committed, or how long its latest entry took.
+//
+// The cluster's status says how many entries a region lacks, as `kvorum status` prints it. No node can say since when, because a
+// replica knows nothing of the entries that are still on the link. So each sample records the commit index, and an entry counts as
+// committed from the first sample that covers it. That understates a backlog's age by up to one sample, and never overstates it.
 import type { Cluster, ClusterNodeStatus, ClusterStatus } from "@kvorum/cluster";
-import { isApplyPaused } from "@kvorum/replica";
-import { LAG_SHOWN_MS } from "./limits.ts";
+import { LAG_SHOWN_MS, SILENCE_MS_MAX } from "../protocol/limits.ts";
+import type { Sample } from "../protocol/update.ts";
+import { BACKLOG_COMMITS_MAX, TRACE_MS_MAX } from "./limits.ts";
+import { responsesWithin } from "./responses-within.ts";
+
+/** The entries up to `index` were committed by `atMs`. Null: at an unknown time, since the cluster was not polled. */
+interface Commit {
+  readonly index: number;
+  readonly atMs: number | null;
+}
+
+interface Progress {
+  /** The commits that the region has not applied, oldest first. */
+  backlog: readonly Commit[];
+  latest: { readonly atMs: number; readonly lagMs: number } | null;
+}
 
 export class RegionLags {
   /** Whether anything but a new leader's first entry was appended since the first poll. */
   hasWrites = false;
   readonly #cluster: Cluster;
-  #leader: { readonly term: number; readonly lastIndex: number } | null = null;
-  readonly #appliedIndexes = new Map<string, number>();
-  readonly #measured = new Map<string, { readonly atMs: number; readonly lagMs: number }>();
+  readonly #progress: ReadonlyMap<string, Progress>;
+  #leader: ClusterNodeStatus | undefined;
+  #last = { atMs: Number.NEGATIVE_INFINITY, epoch: 0, commitIndex: 0 };
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
+    this.#progress = new Map(cluster.topology.regions.map(({ region }) => [region, { backlog: [], latest: null }]));
   }
 
-  /** Null if the region has applied nothing lately, and is not known to be behind. */
-  lagMsOf(region: string, { datacenters }: ClusterStatus): number | null {
-    // Not the bound on staleness, which exceeds the lag by the way back to the leader.
-    const knownMs = datacenters.flatMap(({ node }) => (node?.region === region ? (knownLagMsOf(node) ?? []) : []));
-    const ageMs = knownMs.length === 0 ? null : Math.min(...knownMs);
-    const measured = this.#measured.get(region);
-    return measured !== undefined && this.#cluster.clock.nowMs() - measured.atMs <= LAG_SHOWN_MS
-      ? Math.max(measured.lagMs, ageMs ?? 0)
-      : ageMs || null;
+  /** The latest measurement; null without a recent one. */
+  lagMsOf(region: string, atMs: number): number | null {
+    const latest = this.#progress.get(region)?.latest;
+    return latest && atMs - latest.atMs <= LAG_SHOWN_MS ? latest.lagMs : null;
   }
 
   /** Never rejects. */
-  async poll({ datacenters, leader: leaderId }: ClusterStatus): Promise<void> {
-    const statuses = datacenters.flatMap(({ node }) => node ?? []);
-    const leader = statuses.find(({ datacenter }) => datacenter === leaderId);
-    if (leader === undefined) {
-      return;
-    }
-    this.hasWrites ||= leader.term === this.#leader?.term && leader.lastIndex > this.#leader.lastIndex;
-    this.#leader = leader;
-    const byRegion = [...Map.groupBy(statuses, ({ region }) => region).values()];
-    const mostAdvanced = byRegion.map((own) => own.reduce((a, b) => (b.appliedIndex > a.appliedIndex ? b : a)));
-    const { clock, nodes } = this.#cluster;
-    const measuring = mostAdvanced.map(async ({ region, datacenter, appliedIndex }) => {
-      const isNew = this.hasWrites && appliedIndex > (this.#appliedIndexes.get(region) ?? Infinity);
-      this.#appliedIndexes.set(region, appliedIndex);
-      if (!isNew) {
-        return;
-      }
-      const ends = [leaderId, region === leader.region ? leaderId : datacenter];
-      const [source, target] = await Promise.all(
-        ends.map((id) => nodes.find((node) => node.datacenter === id)?.traceEntries([appliedIndex])),
-      );
-      const committedAtMs = source?.traces[0]?.committedAtMs;
-      const appliedAtMs = target?.traces[0]?.appliedAtMs;
-      if (committedAtMs != null && appliedAtMs != null) {
-        this.#measured.set(region, { atMs: clock.nowMs(), lagMs: Math.max(0, appliedAtMs - committedAtMs) });
-      }
+  async sample(status: ClusterStatus, atMs: number): Promise<Sample["regions"]> {
+    const commitIndex = this.#recordCommit(status, atMs);
+    const measuring = [...this.#progress].map(async ([region, progress]) => {
+      const lagMs = await this.#measure(progress, { status, region, commitIndex, atMs });
+      progress.latest = lagMs === null ? progress.latest : { atMs, lagMs };
+      return { region, lagMs };
     });
-    await Promise.allSettled(measuring);
+    return await Promise.all(measuring);
   }
-}
 
-/** A backlog's age omits the deliberate delay, and the traces of an entry may be gone when a long one ends. */
-function knownLagMsOf(node: ClusterNodeStatus): number | null {
-  const ageMs = node.backlogAgeMs ?? node.silenceMs;
-  // A pause has no length of its own, so the age of the state stands in for that of the oldest held entry.
-  const heldMs = isApplyPaused(node) ? node.freshnessAgeMs : node.replicationDelayMs;
-  return node.heldEntries ? Math.max(ageMs ?? 0, heldMs ?? 0) : ageMs;
+  /** @returns the commit index */
+  #recordCommit({ datacenters, epoch, leader: leaderId }: ClusterStatus, atMs: number): number {
+    const current = datacenters.flatMap(({ node }) => (node?.epoch === epoch ? node : []));
+    const leader = current.find(({ datacenter }) => datacenter === leaderId);
+    this.hasWrites ||=
+      leader !== undefined && leader.term === this.#leader?.term && leader.lastIndex > this.#leader.lastIndex;
+    this.#leader = leader ?? this.#leader;
+    const last = this.#last;
+    // After the fork, the indexes of an ended epoch name other entries.
+    const steps = current.flatMap(({ lineage }) => lineage);
+    const forkIndex =
+      epoch === last.epoch ? Infinity : (steps.find((it) => it.epoch > last.epoch)?.startIndex ?? 1) - 1;
+    const index = Math.max(0, ...current.map(({ commitIndex }) => commitIndex));
+    const isNew = index > Math.min(last.commitIndex, forkIndex);
+    const commit = { index, atMs: atMs - last.atMs > SILENCE_MS_MAX ? null : atMs };
+    for (const progress of this.#progress.values()) {
+      const kept = progress.backlog.filter((it) => it.index <= forkIndex);
+      progress.backlog = isNew && kept.length < BACKLOG_COMMITS_MAX ? [...kept, commit] : kept;
+    }
+    this.#last = { atMs, epoch, commitIndex: index };
+    return index;
+  }
+
+  /** A region is represented by its most up-to-date datacenter. */
+  async #measure(
+    progress: Progress,
+    { status, region, commitIndex, atMs }: { status: ClusterStatus; region: string; commitIndex: number; atMs: number },
+  ): Promise<number | null> {
+    const [best] = status.datacenters
+      .flatMap(({ datacenter, lagEntries, ...one }) =>
+        one.region === region && lagEntries !== null ? { datacenter, lagEntries } : [],
+      )
+      .toSorted(
+        (a, b) =>
+          a.lagEntries - b.lagEntries ||
+          Number(b.datacenter === status.leader) - Number(a.datacenter === status.leader),
+      );
+    if (best === undefined) {
+      return null;
+    }
+    const appliedIndex = best.lagEntries === 0 ? Infinity : commitIndex - best.lagEntries;
+    const applied = progress.backlog.findLast(({ index }) => index <= appliedIndex);
+    progress.backlog = progress.backlog.filter(({ index }) => index > appliedIndex);
+    if (!this.hasWrites) {
+      return null;
+    }
+    const backlogAgeMs = atMs - (progress.backlog[0]?.atMs ?? atMs);
+    const tookMs = applied?.atMs == null ? null : await this.#traceLagMs(applied.index, status.leader, best.datacenter);
+    return backlogAgeMs > 0 ? Math.max(backlogAgeMs, tookMs ?? 0) : tookMs;
+  }
+
+  /** From the entry's commit at the leader until the datacenter applied it; null if either has no trace of it. */
+  async #traceLagMs(index: number, leader: string | null, datacenter: string): Promise<number | null> {
+    const { clock, nodes } = this.#cluster;
+    const ends = [leader, datacenter].map((id) => nodes.find((node) => node.datacenter === id)?.traceEntries([index]));
+    const [[source, target] = []] = await responsesWithin([Promise.all(ends)], { clock, waitMs: TRACE_MS_MAX });
+    const committedAtMs = source?.traces[0]?.committedAtMs;
+    const appliedAtMs = target?.traces[0]?.appliedAtMs;
+    return committedAtMs == null || appliedAtMs == null ? null : Math.max(0, appliedAtMs - committedAtMs);
+  }
 }

@@ -27,11 +27,11 @@ import {
   type ApiInput,
   type DataApi,
   type DatabaseSummary,
-  type EntryDetails,
   type EntryPage,
   type EntryVersion,
   type QueueOverview,
   type ReadSource,
+  type StoredEntry,
   UNDECODABLE,
   type WriteResult,
 } from "../protocol/api.ts";
@@ -71,9 +71,10 @@ export class DataBrowser implements DataApi, AsyncDisposable {
     return { entries: entries.slice(0, PAGE_ROWS), nextId: entries[PAGE_ROWS]?.id ?? null };
   }
 
-  async getEntry({ id, ...source }: ApiInput<"getEntry">): Promise<EntryDetails | null> {
-    const [entry] = (await this.#read(source, singleKeyRange(hexToBytes(id)), 1)).entries;
-    return entry === undefined ? null : { ...summarizeEntry(entry), text: valueText(entry.value) };
+  async getEntry({ id, ...source }: ApiInput<"getEntry">): Promise<StoredEntry> {
+    const { entries, position } = await this.#read(source, singleKeyRange(hexToBytes(id)), 1);
+    const [entry = null] = entries.map((it) => ({ ...summarizeEntry(it), text: valueText(it.value) }));
+    return { entry, position: entry?.versionstamp ?? position };
   }
 
   async getVersion({ id, ...source }: ApiInput<"getVersion">): Promise<KeyVersion> {

@@ -1,8 +1,9 @@
 // The channel to the console's server: updates as server-sent events, commands as POST requests. It uses fetch because an
 // EventSource cannot send the bearer token.
 import type { Channel, Command } from "../protocol/channel.ts";
+import { SILENCE_MS_MAX } from "../protocol/limits.ts";
 import type { Failure, TimeState, Update } from "../protocol/update.ts";
-import { ApiClient, failureOf } from "./api/api-client.ts";
+import { type ApiClient, failureOf } from "./api/api-client.ts";
 
 type Listener = (updates: readonly Update[]) => void;
 
@@ -10,6 +11,7 @@ type Listener = (updates: readonly Update[]) => void;
 const RETRY_MS = 1_000;
 
 export class LiveChannel implements Channel {
+  readonly pageId: string;
   readonly #api: ApiClient;
   readonly #listeners = new Set<Listener>();
   #time: TimeState = { atMs: 0, endMs: 0, speed: 0, isVirtual: false, traceHash: null };
@@ -17,15 +19,15 @@ export class LiveChannel implements Channel {
   #sent: Promise<void> = Promise.resolve();
   #refusals = 0;
 
-  /** @param address the page's URL */
-  constructor(address: URL) {
-    this.#api = new ApiClient(address);
+  constructor(api: ApiClient, pageId: string) {
+    this.#api = api;
+    this.pageId = pageId;
   }
 
   /** Commands are sent in order, so that a watch followed by a write sees the write. */
   send(command: Command): void {
     this.#sent = this.#sent.then(() =>
-      this.#api.request("wishes", { method: "POST", body: JSON.stringify(command) }).then(
+      this.#api.post("wishes", { ...command, pageId: this.pageId }).then(
         () => {},
         (error: unknown) => this.#refuse(command, failureOf(error)),
       ),
@@ -65,8 +67,10 @@ export class LiveChannel implements Channel {
     while (!signal.aborted) {
       const failure = await this.#read(onUpdates, signal).then(() => null, failureOf);
       if (!signal.aborted) {
+        const connection = failure?.code === "refused" ? "refused" : "lost";
+        this.#api.disconnected(connection);
         onUpdates([
-          { kind: "disconnected", connection: failure?.code === "refused" ? "refused" : "lost" },
+          { kind: "disconnected", connection },
           { kind: "time", time: { ...this.#time, speed: 0 } },
         ]);
         await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
@@ -74,18 +78,28 @@ export class LiveChannel implements Channel {
     }
   }
 
-  /** Delivers one list per event, until the server closes the stream. */
+  /** Delivers one list per event, until the server closes the stream or falls silent. */
   async #read(onUpdates: Listener, signal: AbortSignal): Promise<void> {
-    const { body } = await this.#api.request("news", { signal });
-    let text = "";
-    for await (const part of body?.pipeThrough(new TextDecoderStream()) ?? []) {
-      const events = (text + part).split("\n\n");
-      text = events.pop() ?? "";
-      for (const event of events) {
-        const updates: readonly Update[] = JSON.parse(event.slice("data: ".length));
-        this.#time = updates.findLast((one) => one.kind === "time")?.time ?? this.#time;
-        onUpdates(updates);
+    const silence = new AbortController();
+    const startTimer = () => setTimeout(() => silence.abort(), SILENCE_MS_MAX);
+    let timer = startTimer();
+    try {
+      const { body } = await this.#api.request("news", { signal: AbortSignal.any([signal, silence.signal]) });
+      let text = "";
+      for await (const part of body?.pipeThrough(new TextDecoderStream()) ?? []) {
+        const events = (text + part).split("\n\n");
+        text = events.pop() ?? "";
+        for (const event of events) {
+          const updates: readonly Update[] = JSON.parse(event.slice("data: ".length));
+          this.#time = updates.findLast((one) => one.kind === "time")?.time ?? this.#time;
+          this.#api.connected(this.#time.atMs);
+          onUpdates(updates);
+        }
+        clearTimeout(timer);
+        timer = startTimer();
       }
+    } finally {
+      clearTimeout(timer);
     }
   }
 }

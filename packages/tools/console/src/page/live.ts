@@ -1,6 +1,7 @@
 // Entry point of the console of a running cluster.
 import { h } from "preact";
 import { ApiClient } from "./api/api-client.ts";
+import { keptValue } from "./hooks/use-kept-state.ts";
 import { LiveChannel } from "./live-channel.ts";
 import { Model } from "./model.ts";
 import { mount } from "./mount.ts";
@@ -20,6 +21,5 @@ addEventListener("hashchange", () => {
 const api = new ApiClient(url);
 // If the call fails, the Requests view retries it and shows the error.
 const profile = await api.call("getProfile", {}).catch(() => undefined);
-mount(
-  h(LivePage, { model: new Model(new LiveChannel(url)), api, defaultView: profile === null ? "Cluster" : "Requests" }),
-);
+const channel = new LiveChannel(api, keptValue("pageId", crypto.randomUUID()));
+mount(h(LivePage, { model: new Model(channel), api, defaultView: profile === null ? "Cluster" : "Requests" }));

@@ -22,6 +22,8 @@ import { CONNECTION_TEXTS } from "./labels/failure-text.ts";
 export interface ActionRecord extends TimedAction {
   /** Null: it is in flight. */
   readonly ended: ActionEnd | null;
+  /** Set if another page of the console sent it. */
+  readonly isForeign?: boolean;
   /** Each is absent until it is known. */
   readonly legs?: readonly Leg[];
   readonly latest?: Verification;
@@ -47,7 +49,9 @@ export class Model {
   /** What a link to the playground holds. */
   readonly recording: ReadonlySignal<readonly TimedAction[]> = computed(() => this.#recording.value);
   /** In execution order. */
-  readonly records: ReadonlySignal<readonly ActionRecord[]> = computed(() => recordsFrom(this.#events.value));
+  readonly records: ReadonlySignal<readonly ActionRecord[]> = computed(() =>
+    recordsFrom(this.#events.value, this.#channel),
+  );
   readonly state: ReadonlySignal<PageState> = computed(() => {
     const datacenters = this.#world.value?.mode === "live" ? this.#scene.value?.datacenters : undefined;
     const connection = this.#connection.value;
@@ -155,7 +159,7 @@ function endsOfInterrupted(records: readonly ActionRecord[], atMs: number): read
     .map((record) => ({ kind: "ended", id: record.id, atMs, tookMs: atMs - record.atMs, outcome }));
 }
 
-function recordsFrom(events: readonly Event[]): readonly ActionRecord[] {
+function recordsFrom(events: readonly Event[], { pageId }: Channel): readonly ActionRecord[] {
   const records = new Map<number, ActionRecord>();
   // The server's history may have dropped the start of an action.
   const extend = (id: number, part: Partial<ActionRecord>): void => {
@@ -167,7 +171,7 @@ function recordsFrom(events: readonly Event[]): readonly ActionRecord[] {
   for (const event of events) {
     switch (event.kind) {
       case "acted":
-        records.set(event.id, { ...event, ended: null });
+        records.set(event.id, { ...event, ended: null, isForeign: (event.pageId ?? pageId) !== pageId });
         break;
       case "ended":
         extend(event.id, { ended: event });

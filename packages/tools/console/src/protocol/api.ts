@@ -6,6 +6,8 @@ import type { Profile, ProfiledRequest } from "@kvorum/profile";
 import type { KeyVersion } from "./key-version.ts";
 
 export const ERROR_CODE_HEADER = "kvorum-error-code";
+/** The server's time in the page's latest update. A request expires with it, so that none waits for a suspended server. */
+export const HEARD_AT_HEADER = "kvorum-heard-at-ms";
 
 export interface ProfileApi {
   /** Null: the console was not started by `kvorum dev`. */
@@ -27,8 +29,7 @@ export type RaceSearch =
 export interface DataApi {
   listDatabases(input: object): Promise<readonly DatabaseSummary[]>;
   listEntries(input: ReadSource & { readonly prefix: string; readonly startId: string | null }): Promise<EntryPage>;
-  /** Null: the key is absent. */
-  getEntry(input: ReadSource & { readonly id: string }): Promise<EntryDetails | null>;
+  getEntry(input: ReadSource & { readonly id: string }): Promise<StoredEntry>;
   getVersion(input: ReadSource & { readonly id: string }): Promise<KeyVersion>;
   createEntry(input: { readonly database: string; readonly key: string; readonly text: string }): Promise<WriteResult>;
   updateEntry(
@@ -91,6 +92,11 @@ export interface EntrySummary extends EntryKey, ValueSummary {
 export interface EntryDetails extends EntrySummary {
   /** The whole value in typed JSON. */
   readonly text: string;
+}
+
+export interface StoredEntry extends Pick<KeyVersion, "position"> {
+  /** Null: the key is absent. */
+  readonly entry: EntryDetails | null;
 }
 
 export interface EntryPage {

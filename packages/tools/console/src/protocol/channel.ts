@@ -25,6 +25,8 @@ export type Command =
   | { readonly kind: "open"; readonly moment: Moment };
 
 export interface Channel {
+  /** Tells this page's actions from those of other pages on the same controller. */
+  readonly pageId?: string;
   /** The result arrives as updates. */
   send(command: Command): void;
   /** Delivers the history first, then new updates. @returns a function that unsubscribes */

@@ -144,8 +144,7 @@ export interface Sample {
   readonly hasWrites: boolean;
   readonly regions: readonly {
     readonly region: string;
-    readonly ageMs: number | null;
-    /** Of the latest entry that the region applied, or the age of its backlog if that is more; null without a recent write. */
+    /** Of the latest entry that the region applied since then, or the age of its backlog if that is more; null: neither was measured. */
     readonly lagMs: number | null;
   }[];
   /** Median latencies of the page's clients and of a running scenario. */

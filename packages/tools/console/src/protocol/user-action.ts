@@ -43,4 +43,6 @@ export interface TimedAction {
   readonly id: number;
   readonly atMs: number;
   readonly act: UserAction;
+  /** The console's page that sent it. Absent in the playground, which has only one. */
+  readonly pageId?: string;
 }

@@ -5,7 +5,10 @@ import type { Cluster } from "@kvorum/cluster";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset, type Topology } from "@kvorum/wan";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { ApiClient } from "../page/api/api-client.ts";
 import { LiveChannel } from "../page/live-channel.ts";
+import { HEARD_AT_HEADER } from "../protocol/api.ts";
+import { SILENCE_MS_MAX } from "../protocol/limits.ts";
 import type { Update } from "../protocol/update.ts";
 import type { UserAction } from "../protocol/user-action.ts";
 import { type RunningConsole, startConsole } from "./console-server.ts";
@@ -63,7 +66,7 @@ function send(body: string, headers: Readonly<Record<string, string>> = {}) {
 
 /** Opens a page until the test ends, and collects its updates. */
 function openPage(url = shown.url) {
-  const channel = new LiveChannel(new URL(url));
+  const channel = new LiveChannel(new ApiClient(new URL(url)), crypto.randomUUID());
   const published: Update[] = [];
   const waiting = new Set<() => void>();
   const close = channel.listen((updates) => {
@@ -134,6 +137,11 @@ test("console: a page that sends an invalid command sees it among its records", 
   channel.send({ kind: "act", act });
   const { event } = await until("event", (updates) => updates.event.kind === "ended" && updates.event.id < 0);
   expect(event).toMatchObject({ outcome: { kind: "failed", message: expect.stringContaining("percent") } });
+});
+
+test("console: a command expires with the update that its page had last heard", async () => {
+  const body = JSON.stringify({ kind: "act", act: CUT_OFF });
+  expect(await send(body, { [HEARD_AT_HEADER]: `${-SILENCE_MS_MAX}` })).toMatchObject({ status: 503 });
 });
 
 test("console: updates and commands require the URL's token", async () => {

@@ -4,15 +4,16 @@ import type { Cluster } from "@kvorum/cluster";
 import { LiveCluster, upCommandOf } from "@kvorum/launchers";
 import type { ProfileSource } from "@kvorum/profile";
 import { type ExistingClusterRun, runOnExistingCluster, TemporaryDatabases } from "@kvorum/scenario/isolation";
-import type { Hono } from "hono";
+import type { Hono, MiddlewareHandler } from "hono";
 import { bearerAuth } from "hono/bearer-auth";
 import { bodyLimit } from "hono/body-limit";
 import { z } from "zod";
 import { ClusterController } from "../controller/cluster-controller.ts";
 import { DataBrowser } from "../data/data-browser.ts";
+import { ERROR_CODE_HEADER, HEARD_AT_HEADER } from "../protocol/api.ts";
+import { HEARTBEAT_MS, SILENCE_MS_MAX } from "../protocol/limits.ts";
 import { roundTripsMsOf } from "../protocol/round-trips.ts";
 import type { Update } from "../protocol/update.ts";
-import type { UserAction } from "../protocol/user-action.ts";
 import { userActionSchema } from "../protocol/user-action-schema.ts";
 import { addDataRoutes, addProfileRoutes, addRaceRoutes, type RaceSource } from "./api-routes.ts";
 import { COMMAND_BYTES_MAX, TOKEN_BYTES } from "./limits.ts";
@@ -46,6 +47,7 @@ export interface RunningConsole extends AsyncDisposable {
 const command = z.strictObject({
   kind: z.literal("act", { error: "a running cluster accepts only actions, not playback commands" }),
   act: userActionSchema,
+  pageId: z.uuid().optional(),
 });
 
 /** @throws KvorumError port_busy — the requested port is in use */
@@ -75,7 +77,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   const subscribers = new Subscribers((pages) => task.setWanted(pages > 0));
   const token = randomBytes(TOKEN_BYTES).toString("base64url");
   const app = createGuardedApp();
-  app.use("/api/*", bearerAuth({ token }));
+  app.use("/api/*", bearerAuth({ token }), refuseExpired(controller));
   app.get("/api/news", (context) => {
     const { mode, topology } = cluster;
     const world: Update = {
@@ -101,12 +103,14 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   }
   addPage(app, "live.html", options);
   const server = await listenOnLoopback(app, port, options);
+  const heartbeat = setInterval(() => subscribers.tell([timeOf(controller)]), HEARTBEAT_MS);
   return {
     // Browsers do not send the fragment, so it appears in no log.
     url: `${server.url}/#${token}`,
     scenarios: controller.scenarios,
     [Symbol.asyncDispose]: async () => {
       await task.end();
+      clearInterval(heartbeat);
       subscribers.dismiss();
       await server[Symbol.asyncDispose]();
       await controller.close();
@@ -116,9 +120,21 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   };
 }
 
+/** The kernel accepts requests for a suspended server. By the time that it resumes, the page has reported them as failed. */
+function refuseExpired(controller: ClusterController): MiddlewareHandler {
+  return async (context, next) => {
+    if (controller.nowMs - Number(context.req.header(HEARD_AT_HEADER) ?? Infinity) > SILENCE_MS_MAX) {
+      context.header(ERROR_CODE_HEADER, "expired");
+      return context.text("The request reached the console too late, and was not run. Try again.", 503);
+    }
+    return await next();
+  };
+}
+
 function addCommandRoute(app: Hono, controller: ClusterController): void {
   app.post("/api/wishes", bodyLimit({ maxSize: COMMAND_BYTES_MAX }), async (context) => {
-    controller.act(parseCommand(await context.req.text()));
+    const { act, pageId } = parseBody(command, await context.req.text());
+    controller.act(act, pageId);
     return context.body(null, 202);
   });
 }
@@ -127,15 +143,10 @@ function startCommandOf({ record }: LiveCluster): string {
   if (record.site.kind === "containers") {
     return "npx kvorum compose up";
   }
-  return record.keepsData ? `npx ${upCommandOf(record)}` : "npx kvorum up";
+  return `npx ${upCommandOf(record, { resumesData: record.keepsData })}`;
 }
 
 /** A live clock cannot be paused and has no end. */
 function timeOf({ nowMs }: ClusterController): Update {
   return { kind: "time", time: { atMs: nowMs, endMs: nowMs, speed: 1, isVirtual: false, traceHash: null } };
-}
-
-/** @throws KvorumError invalid_argument — not a valid command for a live cluster */
-function parseCommand(body: string): UserAction {
-  return parseBody(command, body).act;
 }

@@ -16,7 +16,8 @@ export interface Query<Data> {
 
 export interface QueryContext {
   readonly api: ApiClient;
-  readonly mode: "poll" | "once" | "paused";
+  /** `paused`: the view is hidden. `offline`: the console or the cluster is unavailable, so every result is old. */
+  readonly mode: "poll" | "once" | "paused" | "offline";
   /** Changing it repeats the call at once. */
   readonly revision?: number;
 }
@@ -28,6 +29,7 @@ export function useQuery<Name extends ApiName>(
 ): Query<ApiOutput<Name>> {
   const key = JSON.stringify([name, input]);
   const [state, setState] = useState<Query<ApiOutput<Name>> & { readonly key: string }>({ key });
+  const isActive = mode === "poll" || mode === "once";
   useEffect(() => {
     const controller = new AbortController();
     let timer: ReturnType<typeof setTimeout> | undefined;
@@ -46,7 +48,7 @@ export function useQuery<Name extends ApiName>(
         timer = setTimeout(load, Math.max(POLL_INTERVAL_MS, backoffMs));
       }
     };
-    if (mode !== "paused") {
+    if (isActive) {
       void load(); // errors become state
     }
     return () => {
@@ -58,5 +60,10 @@ export function useQuery<Name extends ApiName>(
     return {};
   }
   // Nothing retries a paused call, so its error could be outdated.
-  return mode === "paused" ? { data: state.data } : state;
+  return isActive ? state : { data: state.data };
+}
+
+/** Stands in for a result that has not arrived. */
+export function placeholderOf({ mode }: QueryContext): string {
+  return mode === "offline" ? "Not loaded, since the cluster is unavailable." : "Loading…";
 }

@@ -35,6 +35,11 @@ export function Answer({ record, history }: { readonly record: ActionRecord; rea
         {"region" in act ? (
           <small>
             {act.kind === "get" ? `${act.consistency}, ` : ""}in {placeOf(act.region)}
+            {"key" in act ? (
+              <>
+                , key <code>{act.key}</code>
+              </>
+            ) : null}
           </small>
         ) : null}
       </p>

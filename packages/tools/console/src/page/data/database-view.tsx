@@ -3,11 +3,12 @@
 import { formatCount } from "@kvorum/base";
 import type { ColoredRegion } from "@kvorum/drawing";
 import { useEffect, useState } from "preact/hooks";
-import type { DatabaseSummary, EntryKey, ReadSource } from "../../protocol/api.ts";
+import type { DatabaseSummary, ReadSource } from "../../protocol/api.ts";
 import type { LostRange } from "../../protocol/key-version.ts";
 import { type QueryContext, useQuery } from "../api/use-query.ts";
+import { useKeptState } from "../hooks/use-kept-state.ts";
 import { Pane } from "../shell/pane.tsx";
-import { EntryEditor, NewEntry } from "./entry-editor.tsx";
+import { EntryEditor, NewEntry, type Selected } from "./entry-editor.tsx";
 import { EntryList } from "./entry-list.tsx";
 import { QueuePane } from "./queue-pane.tsx";
 import { RegionVersions } from "./region-versions.tsx";
@@ -25,8 +26,8 @@ interface Scope extends ReadSource {
 
 export function DatabaseView({ context: outer, regions, lost }: DatabaseViewProps) {
   const [revision, setRevision] = useState(0);
-  const [chosen, choose] = useState<Partial<Scope>>({});
-  const [selected, select] = useState<EntryKey | "new" | null>(null);
+  const [chosen, choose] = useKeptState<Partial<Scope>>("scope", {});
+  const [selected, select] = useState<Selected | "new" | null>(null);
   const context = { ...outer, revision };
   const { data: databases = [] } = useQuery(context, "listDatabases", {});
   const scope: Scope = { database: "", region: null, prefix: "", ...chosen };
@@ -37,7 +38,7 @@ export function DatabaseView({ context: outer, regions, lost }: DatabaseViewProp
   const first = databases.find(({ records, isTemporary }) => records > 0 && !isTemporary)?.name;
   useEffect(() => {
     if (first !== undefined && selected === null) {
-      choose((last) => ({ database: first, ...last }));
+      choose({ database: first, ...chosen });
     }
   }, [first]);
   const changeScope = (change: Partial<Scope>): void => {
@@ -45,7 +46,7 @@ export function DatabaseView({ context: outer, regions, lost }: DatabaseViewProp
     select(change.database === undefined ? selected : null);
   };
   const refresh = (): void => setRevision((last) => last + 1);
-  const onCreated = (created: EntryKey): void => {
+  const onCreated = (created: Selected): void => {
     select((last) => (last === "new" ? created : last));
     refresh();
   };
@@ -131,6 +132,7 @@ function Toolbar({ scope, databases, regions, onChange, onNew }: ToolbarProps) {
         <input
           placeholder={'users or ["users", 7], then Enter'}
           spellcheck={false}
+          defaultValue={scope.prefix}
           onChange={(event) => onChange({ prefix: event.currentTarget.value })}
         />
       </label>

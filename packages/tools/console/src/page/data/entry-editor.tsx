@@ -2,18 +2,18 @@
 // keeps the versionstamp of that moment, so a concurrent write becomes a conflict and is never overwritten.
 import { formatCount } from "@kvorum/base";
 import { useState } from "preact/hooks";
-import type { EntryKey, ReadSource, ValueSummary, WriteResult } from "../../protocol/api.ts";
+import type { EntryKey, ReadSource, StoredEntry, ValueSummary, WriteResult } from "../../protocol/api.ts";
 import { isLost, type LostRange } from "../../protocol/key-version.ts";
 import type { Failure } from "../../protocol/update.ts";
 import { type ApiClient, failureOf } from "../api/api-client.ts";
-import { type QueryContext, useQuery } from "../api/use-query.ts";
+import { placeholderOf, type QueryContext, useQuery } from "../api/use-query.ts";
 import { Alert, Pane } from "../shell/pane.tsx";
 import { TypeTag } from "./type-tag.tsx";
 import type { DraftSlot } from "./use-drafts.ts";
 
 type Status =
-  | WriteResult
-  | { readonly kind: "idle" | "pending" }
+  | Exclude<WriteResult, { readonly kind: "committed" }>
+  | { readonly kind: "idle" | "pending" | "committed" }
   | { readonly kind: "confirm_delete"; readonly versionstamp: string }
   | ({ readonly kind: "failed" } & Failure);
 
@@ -23,12 +23,17 @@ interface Commit {
   readonly versionstamp: string;
 }
 
+export interface Selected extends EntryKey {
+  /** Set if the user has just created the entry. */
+  readonly created?: Commit;
+}
+
 const IDLE: Status = { kind: "idle" };
 
 interface EntryEditorProps extends DraftSlot {
   readonly context: QueryContext;
   readonly source: ReadSource;
-  readonly entry: EntryKey;
+  readonly entry: Selected;
   readonly lost: readonly LostRange[];
   readonly onWritten: () => void;
 }
@@ -36,26 +41,27 @@ interface EntryEditorProps extends DraftSlot {
 export function EntryEditor({
   context,
   source,
-  entry: { id, key },
+  entry: { id, key, created },
   lost,
   draft,
   setDraft,
   onWritten,
 }: EntryEditorProps) {
-  const { data: stored, error } = useQuery(context, "getEntry", { ...source, id });
-  const [status, setStatus] = useState<Status>(IDLE);
-  const [commit, setCommit] = useState<Commit | null>(null);
+  const { data, error } = useQuery(context, "getEntry", { ...source, id });
+  const stored = data?.entry;
+  const [status, setStatus] = useState<Status>(created === undefined ? IDLE : { kind: "committed" });
+  const [commit, setCommit] = useState(created ?? null);
+  const fate = commit && fateOf(commit, data, lost);
   // A commit is shown until the source of the reads has caught up with it.
-  const isDiscarded = commit !== null && isLost(commit.versionstamp, lost);
-  const isBehind = commit !== null && !isDiscarded && stored != null && stored.versionstamp < commit.versionstamp;
-  const lag = isBehind && source.region !== null ? ` ${source.region} has not received it yet.` : "";
-  const shown = draft ?? (isBehind ? commit : stored);
+  const isAhead = fate === "pending" || fate === "behind";
+  const shown = draft ?? (isAhead ? commit : stored);
   if (shown?.text == null) {
+    const absence = isAhead ? describeCommit(fate, source, "Deleted.") : "This key does not exist.";
     return (
       <Pane name="Entry" title={key} error={error}>
-        <p class="empty">
-          {shown === undefined ? "Loading…" : isBehind ? `Deleted.${lag}` : "This key does not exist."}
-        </p>
+        {(shown !== undefined || error === undefined) && (
+          <p class="empty">{shown === undefined ? placeholderOf(context) : absence}</p>
+        )}
       </Pane>
     );
   }
@@ -105,11 +111,7 @@ export function EntryEditor({
             Cancel
           </button>
           <span class="muted" role="status">
-            {status.kind === "committed"
-              ? isDiscarded
-                ? "A forced failover discarded your change."
-                : `Committed.${lag}`
-              : "Saving keeps any expiry."}
+            {status.kind === "committed" ? describeCommit(fate, source) : "Saving keeps any expiry."}
           </span>
           <button
             type="button"
@@ -123,6 +125,26 @@ export function EntryEditor({
       </div>
     </Pane>
   );
+}
+
+/** `pending`: the source of the reads has not answered yet. `behind`: it lacks the commit. */
+type CommitFate = "pending" | "behind" | "current" | "replaced" | "lost";
+
+function fateOf({ text, versionstamp }: Commit, read: StoredEntry | undefined, lost: readonly LostRange[]): CommitFate {
+  if (isLost(versionstamp, lost)) {
+    return "lost";
+  }
+  if (read === undefined || read.position < versionstamp) {
+    return read === undefined ? "pending" : "behind";
+  }
+  return read.entry?.versionstamp === (text === null ? undefined : versionstamp) ? "current" : "replaced";
+}
+
+function describeCommit(fate: CommitFate | null, { region }: ReadSource, done = "Committed."): string {
+  if (fate === "lost" || fate === "replaced") {
+    return fate === "lost" ? "A forced failover discarded your change." : "A later write replaced your change.";
+  }
+  return fate === "behind" && region !== null ? `${done} ${region} has not received it yet.` : done;
 }
 
 function TypeAndSize({ type, sizeBytes }: ValueSummary) {
@@ -185,7 +207,7 @@ function StatusMessage({ status, onConfirmSave, onConfirmDelete }: StatusMessage
 interface NewEntryProps extends DraftSlot {
   readonly api: ApiClient;
   readonly database: string;
-  readonly onCreated: (entry: EntryKey) => void;
+  readonly onCreated: (entry: Selected) => void;
 }
 
 export function NewEntry({ api, database, draft, setDraft, onCreated }: NewEntryProps) {
@@ -199,7 +221,7 @@ export function NewEntry({ api, database, draft, setDraft, onCreated }: NewEntry
     setStatus(result);
     if (result.kind === "committed") {
       setDraft(null);
-      onCreated(result.entry);
+      onCreated({ ...result.entry, created: { text, versionstamp: result.versionstamp } });
     }
   };
   const isPending = status.kind === "pending";
@@ -255,6 +277,6 @@ function ValueInput({ text, isReadOnly, onInput }: ValueInputProps) {
   );
 }
 
-function failure(error: unknown): Status {
+function failure(error: unknown): Extract<Status, Failure> {
   return { kind: "failed", ...failureOf(error) };
 }

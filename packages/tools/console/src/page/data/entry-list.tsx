@@ -1,7 +1,7 @@
 // One page of the entries under a key prefix.
 import { useEffect, useState } from "preact/hooks";
 import type { EntryKey, EntrySummary, ReadSource } from "../../protocol/api.ts";
-import { type QueryContext, useQuery } from "../api/use-query.ts";
+import { placeholderOf, type QueryContext, useQuery } from "../api/use-query.ts";
 import { Pane } from "../shell/pane.tsx";
 import { TypeTag } from "./type-tag.tsx";
 
@@ -47,7 +47,7 @@ export function EntryList({ context, database, region, prefix, ...selection }: E
   );
   return (
     <Pane name="Entries" header={pager} error={error}>
-      {data === undefined && error === undefined && <p class="empty">Loading…</p>}
+      {data === undefined && error === undefined && <p class="empty">{placeholderOf(context)}</p>}
       {data?.entries.length === 0 && !isPastEnd && (
         <p class="empty">No entries.{prefix !== "" && " A prefix matches whole key parts."}</p>
       )}

@@ -48,7 +48,7 @@ function RegionRow({
   lost,
 }: RegionVersionsProps & { readonly region: string; readonly leader: Version }) {
   const local = useQuery(context, "getVersion", { database, id, region });
-  const state = stateOf({ local, leader }, lost);
+  const state = context.mode === "offline" ? "unknown" : stateOf({ local, leader }, lost);
   const entry = state === "unreachable" ? undefined : local.data;
   return (
     <tr title={local.error?.message ?? entry?.value ?? undefined}>

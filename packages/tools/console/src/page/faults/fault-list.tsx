@@ -1,10 +1,12 @@
 // The active faults with a button to heal each, and the result of the latest fault or failover.
+import { formatCount } from "@kvorum/base";
 import type { FaultAction } from "@kvorum/cluster";
-import { useState } from "preact/hooks";
+import type { ComponentChildren } from "preact";
+import { useId, useState } from "preact/hooks";
 import type { Scene } from "../../protocol/scene.ts";
 import type { Model } from "../model.ts";
 import { type ActiveFault, activeFaults, healAll } from "./active-faults.ts";
-import { type FaultNotice, faultNotice } from "./fault-notice.ts";
+import { type FaultNotice, faultNotices, type LostWrites } from "./fault-notice.ts";
 
 /** More would take the space of the map, so they are collapsed. */
 const SEEN_MAX = 2;
@@ -18,14 +20,16 @@ export function FaultList({ model, scene }: { readonly model: Model; readonly sc
   };
   // A rewind sends a new world, in which another action may get the same id.
   const world = model.world.value;
-  const [dismissed, dismiss] = useState<{ readonly world: typeof world; readonly id: number } | null>(null);
-  const latest = faultNotice(model.records.value, model.events.value);
-  const notice = dismissed?.world === world && dismissed.id === latest?.id ? null : latest;
+  const [dismissed, dismiss] = useState<{ readonly world: typeof world; readonly ids: readonly number[] } | null>(null);
+  const dismissedIds = dismissed?.world === world ? dismissed.ids : [];
+  const notices = faultNotices({ records: model.records.value, events: model.events.value, scene }).filter(
+    ({ id }) => !dismissedIds.includes(id),
+  );
   return (
     <section class="faults" aria-label="Active faults">
       {broken.length === 0 ? (
         <p class="faults-hint">
-          {notice === null ? "Click a datacenter, a region or a link to inject a fault." : null}
+          {notices.length === 0 ? "Click a datacenter, a region or a link to inject a fault." : null}
         </p>
       ) : (
         <>
@@ -44,8 +48,10 @@ export function FaultList({ model, scene }: { readonly model: Model; readonly sc
           )}
         </>
       )}
-      <div role="status">
-        {notice === null ? null : <Notice {...notice} onRead={() => dismiss({ world, id: notice.id })} />}
+      <div role="status" class="faults-notices">
+        {notices.map((notice) => (
+          <Notice key={notice.id} {...notice} onRead={() => dismiss({ world, ids: [...dismissedIds, notice.id] })} />
+        ))}
       </div>
     </section>
   );
@@ -81,32 +87,57 @@ interface NoticeProps extends FaultNotice {
   readonly onRead: () => void;
 }
 
-function Notice({ severity, description, lostWrites, branches, onRead }: NoticeProps) {
+function Notice({ severity, description, details, lost, onRead }: NoticeProps) {
   return (
     <div class={`faults-notice faults-${severity}`}>
-      <p>
-        {description}{" "}
-        {severity === "waiting" ? null : (
-          <button type="button" onClick={onRead}>
-            Dismiss
-          </button>
-        )}
-      </p>
+      {description} {details && <Popover name="Details">{details}</Popover>}{" "}
+      {lost && (
+        <Popover name="Lost writes">
+          <LostWriteList {...lost} />
+        </Popover>
+      )}{" "}
+      {severity === "waiting" ? null : (
+        <button type="button" onClick={onRead}>
+          Dismiss
+        </button>
+      )}
+    </div>
+  );
+}
+
+/** Opens above the page, since there is little space below the map. */
+function Popover({ name, children }: { readonly name: string; readonly children: ComponentChildren }) {
+  const id = useId();
+  return (
+    <>
+      <button type="button" popovertarget={id}>
+        {name}
+      </button>
+      <div id={id} class="faults-card faults-details" popover="auto" role="dialog" aria-label={name}>
+        <h2>{name}</h2>
+        {children}
+      </div>
+    </>
+  );
+}
+
+function LostWriteList({ known, others, branches }: LostWrites) {
+  return (
+    <>
+      {others === 0 ? null : (
+        <p>
+          {others === null ? "An unknown number of writes" : formatCount(others, "write")} of other clients, such as the
+          light traffic or a scenario.
+        </p>
+      )}
+      {known.map(({ versionstamp, wrote }) => (
+        <p key={versionstamp}>
+          {wrote} <code>{versionstamp}</code>
+        </p>
+      ))}
       {branches.map((branch) => (
         <p key={branch}>{branch}.</p>
       ))}
-      {lostWrites.length === 0 ? null : (
-        <details>
-          <summary>Lost writes</summary>
-          <ul>
-            {lostWrites.map(({ versionstamp, wrote }) => (
-              <li key={versionstamp}>
-                {wrote} <code>{versionstamp}</code>
-              </li>
-            ))}
-          </ul>
-        </details>
-      )}
-    </div>
+    </>
   );
 }

@@ -84,12 +84,12 @@ test("menuOf: wiping most of the voters warns that writes stop", () => {
   expect(warningFor({ kind: "region", region: frankfurt })).toContain("restored from other replicas");
 });
 
-test("menuOf: of two regions, only a primary one that is down is asserted to be", () => {
+test("menuOf: without a region lease, only a primary one that is down is asserted to be", () => {
   const forcedWith = (state: SceneDatacenter["state"]) => {
     const datacenters = SCENE.datacenters
       .filter(({ region }) => region !== "asia-southeast1")
       .map((one) => (one.region === virginia ? { ...one, state } : one));
-    const menu = menuOf({ kind: "region", region: frankfurt }, { ...SCENE, datacenters }, TOPOLOGY);
+    const menu = menuOf({ kind: "region", region: frankfurt }, { ...SCENE, datacenters, isLeaseOff: true }, TOPOLOGY);
     return menu.find(({ title }) => title === "Fail over to Frankfurt")?.choices[1]?.action;
   };
   expect(forcedWith("gone")).toMatchObject({ primaryDown: true });

@@ -1,103 +1,139 @@
-// The notice about the latest fault injected from the page: its progress, its error, or the writes that a failover lost.
+// The notices about faults injected from the console: the progress or the error of the latest one, and the writes that a failover lost.
+import { formatCount } from "@kvorum/base";
+import type { FaultAction } from "@kvorum/cluster";
 import { placeOf } from "@kvorum/wan";
-import type { ActionOutcome, Event } from "../../protocol/update.ts";
+import { type Scene, votersOf } from "../../protocol/scene.ts";
+import type { Event, Failure } from "../../protocol/update.ts";
+import { failureText } from "../labels/failure-text.ts";
 import type { ActionRecord } from "../model.ts";
-
-export interface LostWrite {
-  readonly versionstamp: string;
-  /** The written value, if a client of this page wrote it; otherwise null. */
-  readonly wrote: string | null;
-}
+import { describeFewVoters } from "./fault-menu.ts";
 
 export interface FaultNotice {
   /** The id of the action. */
   readonly id: number;
   readonly severity: "waiting" | "good" | "bad";
   readonly description: string;
-  /** What a forced failover lost. */
-  readonly lostWrites: readonly LostWrite[];
+  /** The cluster's own message. */
+  readonly details?: string | null;
+  readonly lost?: LostWrites;
+}
+
+export interface LostWrites {
+  /** Those of the console's two clients, oldest first. */
+  readonly known: readonly { readonly versionstamp: string; readonly wrote: string }[];
+  /** The number of all others; null if unknown. */
+  readonly others: number | null;
   /** The quarantined branches that hold the lost writes. */
   readonly branches: readonly string[];
 }
 
-/** Null if the map already shows the result. The losses of a forced failover are shown until the next one. */
-export function faultNotice(records: readonly ActionRecord[], events: readonly Event[]): FaultNotice | null {
-  const faults = records.filter(({ act }) => act.kind === "fault");
-  const latest = noticeOf(faults.at(-1), records, events);
-  if (latest !== null) {
-    return latest;
-  }
-  const failover = noticeOf(faults.findLast(isFailover), records, events);
-  return failover?.severity === "good" ? null : failover;
+interface Past {
+  readonly records: readonly ActionRecord[];
+  readonly events: readonly Event[];
+  readonly scene: Scene;
 }
 
-function isFailover({ act }: ActionRecord): boolean {
-  return act.kind === "fault" && act.action.kind === "failover";
+type Failover = Extract<FaultAction, { readonly kind: "failover" }>;
+
+/** The errors of a failover that the state of the cluster causes. Their messages advise users of the command line. */
+const REFUSAL_CODES: readonly string[] = ["expectation_failed", "epoch_refused", "no_leader", "deadline_exceeded"];
+
+/** A loss stays true, so it is shown until the next loss. Any other notice ends with the next fault. */
+export function faultNotices(past: Past): readonly FaultNotice[] {
+  const faults = past.records.filter(({ act }) => act.kind === "fault");
+  const loss = faults.flatMap((record) => lossNotice(record, past) ?? []).at(-1);
+  const last = faults.at(-1);
+  const latest = last === undefined || last.id === loss?.id ? null : resultNotice(last, past);
+  return [latest ?? [], loss ?? []].flat();
 }
 
-function noticeOf(
-  record: ActionRecord | undefined,
-  records: readonly ActionRecord[],
-  events: readonly Event[],
-): FaultNotice | null {
-  if (record?.act.kind !== "fault") {
+/** Null if the map already shows the result, or the notice is no longer true. */
+function resultNotice({ id, act, ended }: ActionRecord, { events, scene }: Past): FaultNotice | null {
+  if (act.kind !== "fault") {
     return null;
   }
-  const { id } = record;
-  const { action } = record.act;
-  const region = action.kind === "failover" ? placeOf(action.to) : "";
-  if (record.ended === null) {
-    return action.kind === "failover" ? plain(id, "waiting", `Failing over to ${region}…`) : null;
+  const { action } = act;
+  if (ended?.outcome.kind === "failed") {
+    const isHealed = events.some(({ kind, atMs }) => kind === "healed" && atMs > ended.atMs);
+    return isHealed ? null : { id, severity: "bad", ...describeFailure(action, ended.outcome, scene) };
   }
-  const { outcome } = record.ended;
-  switch (outcome.kind) {
-    case "failed":
-      return plain(id, "bad", outcome.message);
-    case "failed_over":
-      return failoverNotice({ id, region }, outcome.lost, { records, branches: branchesSince(events, record.atMs) });
-    case "written":
-    case "read":
-    case "done":
-      return null;
+  if (action.kind !== "failover") {
+    return null;
   }
+  const region = placeOf(action.to);
+  if (ended === null) {
+    return { id, severity: "waiting", description: `Failing over to ${region}…` };
+  }
+  const isPrimary =
+    ended.outcome.kind === "failed_over" && ended.outcome.epoch === scene.epoch && action.to === scene.primaryRegion;
+  const description = `The failover to ${region} lost nothing.${describeFewVoters(action.to, votersOf(scene).length)}`;
+  return isPrimary ? { id, severity: "good", description } : null;
 }
 
-type Lost = Extract<ActionOutcome, { kind: "failed_over" }>["lost"];
+function describeFailure(
+  action: FaultAction,
+  failure: Failure,
+  scene: Scene,
+): Pick<FaultNotice, "description" | "details"> {
+  const failed = `${describeAction(action)} failed`;
+  if (action.kind !== "failover" || !REFUSAL_CODES.includes(failure.code)) {
+    const { sentence, details } = failureText(failure);
+    return { description: `${failed}: ${sentence}`, details };
+  }
+  if (action.force && action.primaryDown !== true && scene.isLeaseOff) {
+    const primary = placeOf(scene.primaryRegion);
+    return { description: `${failed}. Without a region lease, ${primary} could still be serving. Kill it first.` };
+  }
+  return { description: `${failed}. ${describeNeeds(action, scene)}`, details: failure.message };
+}
 
-function failoverNotice(
-  { id, region }: { readonly id: number; readonly region: string },
-  lost: Lost,
-  { records, branches }: { readonly records: readonly ActionRecord[]; readonly branches: readonly string[] },
-): FaultNotice {
-  if (lost === null || lost.commits === 0) {
-    return plain(id, "good", `${region} takes the writes. Nothing was lost.`);
+function describeAction(action: FaultAction): string {
+  if (action.kind === "failover") {
+    return `The ${action.force ? "forced" : "planned"} failover to ${placeOf(action.to)}`;
+  }
+  const places = "datacenters" in action ? action.datacenters : "b" in action ? [action.a, action.b] : [];
+  const names = places.flatMap((place) => (place === null ? [] : placeOf(place)));
+  return `The action “${action.kind}”${names.length === 0 ? "" : ` on ${names.join(", ")}`}`;
+}
+
+function describeNeeds({ to, force }: Failover, { primaryRegion }: Scene): string {
+  const [source, target] = [primaryRegion, to].map(placeOf);
+  return force
+    ? `It needs ${source} to be down or cut off, and ${target} to reach a majority of the regions.`
+    : `It needs a leader in ${source} that reaches ${target}. Heal the faults, or force the failover.`;
+}
+
+function lossNotice({ id, atMs, act, ended }: ActionRecord, { records, events }: Past): FaultNotice | null {
+  const lost = ended?.outcome.kind === "failed_over" ? ended.outcome.lost : null;
+  if (lost === null || lost.commits === 0 || act.kind !== "fault" || act.action.kind !== "failover") {
+    return null;
   }
   const { commits, versionstamps } = lost;
   const cost =
     commits === null
       ? "The number of lost writes is unknown."
-      : `${commits} acknowledged ${commits === 1 ? "write was" : "writes were"} lost.`;
+      : `${formatCount(commits, "acknowledged write")} ${commits === 1 ? "was" : "were"} lost.`;
+  const known = records.flatMap((record) => findWrite(record, versionstamps) ?? []);
   return {
     id,
     severity: "bad",
-    description: `${region} took over by force. ${cost}`,
-    lostWrites: versionstamps.map((versionstamp) => ({ versionstamp, wrote: wroteAt(versionstamp, records) })),
-    branches,
+    description: `${placeOf(act.action.to)} took over by force. ${cost}`,
+    lost: { known, others: commits === null ? null : commits - known.length, branches: branchesSince(events, atMs) },
   };
 }
 
-function wroteAt(versionstamp: string, records: readonly ActionRecord[]): string | null {
-  const writer = records.find(({ ended }) => {
-    const outcome = ended?.outcome;
-    return outcome?.kind === "written" && outcome.version.position === versionstamp;
-  });
-  switch (writer?.act.kind) {
+function findWrite({ act, ended }: ActionRecord, versionstamps: readonly string[]): LostWrites["known"][number] | null {
+  const versionstamp = ended?.outcome.kind === "written" ? ended.outcome.version.position : null;
+  if (versionstamp === null || !versionstamps.includes(versionstamp)) {
+    return null;
+  }
+  switch (act.kind) {
     case "set":
-      return `${writer.act.key} = ${writer.act.value}`;
+      return { versionstamp, wrote: `${act.key} = ${act.value}` };
     case "delete":
-      return `${writer.act.key} deleted`;
+      return { versionstamp, wrote: `${act.key} deleted` };
     case "enqueue":
-      return `${writer.act.value} into the queue`;
+      return { versionstamp, wrote: `${act.value} into the queue` };
     default:
       return null;
   }
@@ -109,8 +145,4 @@ function branchesSince(events: readonly Event[], sinceMs: number): readonly stri
     const places = copies.map(({ datacenter }) => datacenter).join(" and ");
     return `${places} ${copies.length === 1 ? "keeps" : "keep"} the lost writes as branch ${branch}`;
   });
-}
-
-function plain(id: number, severity: FaultNotice["severity"], description: string): FaultNotice {
-  return { id, severity, description, lostWrites: [], branches: [] };
 }

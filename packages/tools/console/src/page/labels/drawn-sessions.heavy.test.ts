@@ -1,5 +1,6 @@
-// Drives the playground with drawn writes, reads, faults, lags, failovers and rewinds, and compares the text that the page renders with
-// an oracle. The oracle knows no versionstamps or epochs: each value is written once, and after a failover it asks the new leader
+// Drives the playground with drawn writes, reads, faults, lags, failovers, idle times and rewinds, and compares the text that the page
+// renders, and its lag chart, with oracles.
+// The oracle of values knows no versionstamps or epochs: each value is written once, and after a failover it asks the new leader
 // which of them remains. KVORUM_PLAYGROUND_SEEDS=1..200 draws more.
 import { join } from "node:path";
 import { createPrng, type Prng, parseDatacenterId, parseRegion } from "@kvorum/base";
@@ -16,6 +17,7 @@ import type { Update } from "../../protocol/update.ts";
 import type { ReadLevel, UserAction } from "../../protocol/user-action.ts";
 import { activeFaults } from "../faults/active-faults.ts";
 import { type ActionRecord, Model } from "../model.ts";
+import { findChartErrors, findStateErrors, type LoggedAction } from "../testing/lag-oracle.ts";
 import { headlineOf } from "./place-labels.ts";
 
 const ClientsPanel = await importPanel("../clients/clients-panel.tsx", "ClientsPanel");
@@ -86,6 +88,8 @@ function allowedLabels(oracle: Oracle, value: string, span: Record<"fromMs" | "t
 
 class Session {
   readonly model: Model;
+  /** A rewind must cut it. */
+  log: readonly LoggedAction[] = [];
   readonly #playback: Playback;
   #onUpdates = (_updates: readonly Update[]): void => {};
   #onTime = (): void => {};
@@ -130,6 +134,7 @@ class Session {
   }
 
   async perform(act: UserAction): Promise<NonNullable<ActionRecord["ended"]>> {
+    const fromMs = this.nowMs;
     await this.send({ kind: "act", act });
     const index = this.model.records.value.length - 1;
     for (let stepMs = 4; ; stepMs = Math.min(2 * stepMs, 500)) {
@@ -137,6 +142,7 @@ class Session {
       const ended = this.model.records.value[index]?.ended;
       if (ended) {
         expect(this.nowMs - ended.atMs, "the page gets an outcome at once").toBeLessThanOrEqual(stepMs + 1);
+        this.log = [...this.log, { act, fromMs, toMs: ended.atMs, isDone: ended.outcome.kind !== "failed" }];
         return ended;
       }
     }
@@ -239,6 +245,7 @@ function drawFault(session: Session, random: Prng): FaultAction {
     { kind: "partition", a: session.primary, b: a === session.primary ? b : a, oneWay: true },
     { kind: "slow-link", a, b, rttMs: 1_500 },
     { kind: "kill", datacenters: voters.slice(0, random.integer(1, 2)) },
+    { kind: "kill", datacenters: session.datacentersOf(({ region }) => region === a) },
   ]);
 }
 
@@ -249,25 +256,32 @@ async function step(session: Session, oracle: Oracle, random: Prng): Promise<voi
     REGIONS.filter((one) => one !== session.primary),
   );
   const draw = random.float();
-  if (draw < 0.3) {
+  // A failover that lacks a whole region only waits for its timeout, which is slow to simulate.
+  const isRegionDown = REGIONS.some(
+    (one) =>
+      one !== session.primary && session.datacentersOf((it) => it.region === one && it.state !== "gone").length === 0,
+  );
+  if (draw < 0.27) {
     await write(session, oracle, region);
-  } else if (draw < 0.6) {
+  } else if (draw < 0.5) {
     await read(session, oracle, region, pick(random, ["eventual", "eventual", "session", "strong"]));
-  } else if (draw < 0.7) {
+  } else if (draw < 0.6) {
     await changeLag(session, oracle, other, pick(random, ["pause", "pause", 500, 2_000, null]));
-  } else if (draw < 0.79) {
+  } else if (draw < 0.7) {
     oracle.healthySinceMs = Infinity;
     await session.inflict(drawFault(session, random));
-  } else if (draw < 0.87) {
+  } else if (draw < 0.8 || (draw < 0.88 && isRegionDown)) {
     await heal(session, oracle);
-  } else if (draw < 0.93) {
+  } else if (draw < 0.86) {
     await session.inflict({ kind: "partition", a: session.primary, b: null, oneWay: false });
-    await write(session, oracle, session.primary);
+    for (let writes = random.integer(1, 3); writes > 0; writes--) {
+      await write(session, oracle, session.primary);
+    }
     await failOver(session, oracle, other, true);
-  } else if (draw < 0.95) {
+  } else if (draw < 0.88) {
     await failOver(session, oracle, other, false);
   } else {
-    await session.pass(random.integer(1, 3_000));
+    await session.pass(random.integer(1, 10_000));
   }
 }
 
@@ -383,6 +397,7 @@ test.for(seedsOf("KVORUM_PLAYGROUND_SEEDS", "1..3"))("playground, seed %i: every
       const target = past.at(-1) ?? { atMs: 0, oracle };
       oracle = structuredClone(target.oracle);
       await session.send({ kind: "go", atMs: target.atMs });
+      session.log = session.log.filter(({ fromMs }) => fromMs <= target.atMs);
       // Any action discards the rest of the recording.
       await session.send({ kind: "act", act: { kind: "stop_run" } });
     } else {
@@ -390,6 +405,8 @@ test.for(seedsOf("KVORUM_PLAYGROUND_SEEDS", "1..3"))("playground, seed %i: every
     }
     check(session, oracle);
     checkLags(session, oracle);
+    const { model, log } = session;
+    expect([...findChartErrors(model, log), ...findStateErrors(model, log)], JSON.stringify(log)).toEqual([]);
     past = [...past, { atMs: session.nowMs, oracle: structuredClone(oracle) }];
     // A rewind to this moment must not replay the next action.
     await session.pass(1);

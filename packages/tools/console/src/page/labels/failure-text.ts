@@ -2,7 +2,7 @@
 import type { Connection, Failure } from "../../protocol/update.ts";
 
 export const CONNECTION_TEXTS: Readonly<Record<Exclude<Connection, "connected">, string>> = {
-  lost: "The connection to the console is lost. Start it again, as with npx kvorum up or npx kvorum console, and open its new URL.",
+  lost: "The connection to the console is lost. Resume it if it is suspended. Otherwise start it again, as with npx kvorum up or npx kvorum console, and open its new URL.",
   refused:
     "The token in this URL is not valid. Open the URL that kvorum printed, or run npx kvorum console for a new one.",
 };
@@ -12,6 +12,8 @@ const SENTENCES: Readonly<Record<string, string>> = {
   deadline_exceeded: "No datacenter could serve it in time.",
   unreachable: "No datacenter answered.",
   no_leader: "The cluster has no leader.",
+  bookmark_lost:
+    "A forced failover discarded a write that this session had seen. The client has started a new session: read again.",
   region_fenced: "The primary region refused it, because it is cut off from the other regions.",
 };
 

@@ -27,14 +27,17 @@ test("headlineOf: without a leader, writes are unavailable", () => {
 test("headlineOf: a leader without the region lease takes no writes", () => {
   const fenced = { ...SCENE, isFenced: true };
   expect(headlineOf(fenced)).toMatch(/^Writes are unavailable: Virginia does not reach/);
-  expect(behindOf(fenced, "us-east4")).toEqual({ description: "refuses writes", isMuch: true });
+  expect(behindOf(fenced, "us-east4")).toMatchObject({ description: "refuses writes", isMuch: true });
 });
 
 test("behindOf: a deliberate delay is named, unless the region is further behind", () => {
   const labelAt = (ageMs: number) =>
     behindOf({ ...SCENE, regions: SCENE.regions.map((one) => ({ ...one, ageMs, delay: 8_000 })) }, "asia-southeast1");
-  expect(labelAt(8_300)).toEqual({ description: expect.stringMatching(/^8.* s late on purpose$/), isMuch: false });
-  expect(labelAt(12_000)).toEqual({ description: expect.stringMatching(/^age ≤12/), isMuch: true });
+  expect(labelAt(8_300)).toMatchObject({
+    description: expect.stringMatching(/^8.* s late on purpose$/),
+    isMuch: false,
+  });
+  expect(labelAt(12_000)).toMatchObject({ description: expect.stringMatching(/^age ≤12/), isMuch: true });
 });
 
 test("behindOf: a region that lacked nothing at the last poll shows the lag of its writes, and claims no freshness", () => {
@@ -45,14 +48,14 @@ test("behindOf: a region that lacked nothing at the last poll shows the lag of i
 });
 
 test("behindOf: the lag of an unreachable region is unknown", () => {
-  expect(behindOf(singaporeAged(null), "asia-southeast1")).toEqual({ description: "lag unknown", isMuch: true });
+  expect(behindOf(singaporeAged(null), "asia-southeast1")).toMatchObject({ description: "lag unknown", isMuch: true });
 });
 
 test("headlineOf: datacenters that are starting are no outage, unless another one has failed", () => {
   const datacenters = SCENE.datacenters.map((one) => ({ ...one, state: "starting" }) as const);
   const starting: Scene = { ...singaporeAged(null), leader: null, datacenters };
   expect(headlineOf(starting)).toBe("The cluster is starting…");
-  expect(behindOf(starting, "asia-southeast1")).toEqual({ description: "starting", isMuch: false });
+  expect(behindOf(starting, "asia-southeast1")).toMatchObject({ description: "starting", isMuch: false });
   const failed = datacenters.map((one, i) => (i === 0 ? ({ ...one, state: "gone" } as const) : one));
   expect(headlineOf({ ...starting, datacenters: failed })).toMatch(/^Writes are unavailable/);
 });
@@ -70,5 +73,22 @@ test.for([0, 60_000, null])("headlineOf: a paused region of age %s neither follo
   );
   const scene = { ...SCENE, regions };
   expect(headlineOf(scene)).toBe("Virginia takes the writes, Frankfurt follows. Replication is paused in Singapore.");
-  expect(behindOf(scene, "asia-southeast1")).toEqual({ description: "replication paused", isMuch: false });
+  expect(behindOf(scene, "asia-southeast1")).toMatchObject({ description: "replication paused", isMuch: false });
+});
+
+test.for([
+  ["gone", "Singapore is down.", "down"],
+  ["paused", "Singapore does not answer.", "unresponsive"],
+] as const)("headlineOf: a region whose processes are %s does not fall behind", ([state, sentence, description]) => {
+  const datacenters = SCENE.datacenters.map((one) => (one.region === "asia-southeast1" ? { ...one, state } : one));
+  const scene = { ...singaporeAged(null), datacenters };
+  expect(headlineOf(scene)).toBe(`Virginia takes the writes, Frankfurt follows. ${sentence}`);
+  expect(behindOf(scene, "asia-southeast1").description).toBe(description);
+});
+
+test("headlineOf: a lost majority is given as the reason for having no leader", () => {
+  const datacenters = SCENE.datacenters.map((one, i) => (i < 2 ? ({ ...one, state: "gone" } as const) : one));
+  expect(headlineOf({ ...SCENE, leader: null, datacenters })).toBe(
+    "Writes are unavailable: Virginia has no leader, because 1 of 3 voters is up and it needs a majority.",
+  );
 });

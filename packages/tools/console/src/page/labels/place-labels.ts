@@ -1,9 +1,16 @@
 // Labels for regions and datacenters on the map and in its table.
 
-import { formatList, formatRoughMs } from "@kvorum/base";
+import { formatCount, formatList, formatRoughMs } from "@kvorum/base";
 import { placeOf, type Topology } from "@kvorum/wan";
 import { describeLag } from "../../protocol/lag-faults.ts";
-import { isStarting, type Role, type Scene, type SceneDatacenter } from "../../protocol/scene.ts";
+import {
+  isStarting,
+  type Role,
+  type Scene,
+  type SceneDatacenter,
+  type SceneRegion,
+  votersOf,
+} from "../../protocol/scene.ts";
 
 export const ROLE_LABELS: Readonly<Record<Role, string>> = {
   leader: "leader",
@@ -30,47 +37,71 @@ export const STATE_LABELS: Readonly<Record<SceneDatacenter["state"], string>> = 
   diverged: "diverged",
 };
 
-/** Lag above which a region is highlighted. */
-const BEHIND_MS_MUCH = 2_000;
-/** The age of a delayed region may exceed its delay by an idle heartbeat and a round trip, which is well below this. */
-const DELAY_EXCESS_MS_MUCH = 2_000;
+const AWAY_STATES: readonly SceneDatacenter["state"][] = ["gone", "paused", "silent"];
 
+/** A region falls behind if its age exceeds its deliberate delay by this. An idle heartbeat and a round trip take far less. */
+const BEHIND_MS_MUCH = 2_000;
+
+/** A region's state, from which the headline, the map and the tables take their words. */
 export interface Behind {
+  /** Its place in the headline; null: it has none there. */
+  readonly group: keyof typeof GROUP_VERBS | "paused" | null;
   readonly description: string;
   readonly isMuch: boolean;
 }
 
+/** Singular and plural. */
+const GROUP_VERBS = {
+  following: ["follows", "follow"],
+  behind: ["falls behind", "fall behind"],
+  down: ["is down", "are down"],
+  silent: ["does not answer", "do not answer"],
+} as const;
+
 export function behindOf(scene: Scene, region: string): Behind {
-  const found = scene.regions.find((one) => one.region === region);
-  const own = scene.datacenters.filter((one) => one.region === region);
-  if (own.length === 0) {
-    return { description: "clients only", isMuch: false };
+  const states = scene.datacenters.filter((one) => one.region === region).map(({ state }) => state);
+  if (states.length === 0) {
+    return { group: null, description: "clients only", isMuch: false };
   }
-  if (own.every(({ state }) => state === "gone")) {
-    return { description: "down", isMuch: true };
+  if (states.every((state) => state === "gone")) {
+    return { group: "down", description: STATE_LABELS.gone, isMuch: true };
   }
-  if (isStarting(scene) || own.every(({ state }) => state === "starting")) {
-    return { description: STATE_LABELS.starting, isMuch: false };
+  const isAway = states.every((state) => AWAY_STATES.includes(state) || state === "starting");
+  if (isStarting(scene) || (isAway && states.includes("starting"))) {
+    return { group: null, description: STATE_LABELS.starting, isMuch: false };
   }
   if (region === scene.primaryRegion) {
     return scene.leader === null
-      ? { description: hasSilentVoter(scene) ? "leader unknown" : "no leader", isMuch: true }
-      : { description: scene.isFenced ? "refuses writes" : "takes the writes", isMuch: scene.isFenced };
+      ? { group: null, description: hasSilentVoter(scene) ? "leader unknown" : "no leader", isMuch: true }
+      : { group: null, description: scene.isFenced ? "refuses writes" : "takes the writes", isMuch: scene.isFenced };
   }
-  if (found?.delay === "pause") {
-    return { description: describeLag(found.delay), isMuch: false };
+  return isAway
+    ? { group: "silent", description: STATE_LABELS.silent, isMuch: true }
+    : replicationOf(scene.regions.find((one) => one.region === region) ?? { region, ageMs: null, lagEntries: null });
+}
+
+function replicationOf({ ageMs, lagMs, delay, isInOldEpoch }: SceneRegion): Behind {
+  const behind = (description: string): Behind => ({ group: "behind", description, isMuch: true });
+  const following = (description: string): Behind => ({ group: "following", description, isMuch: false });
+  if (isInOldEpoch) {
+    return behind("missed the failover");
   }
-  if (found === undefined || found.ageMs === null) {
-    return { description: "lag unknown", isMuch: true };
+  if (delay === "pause") {
+    return { group: "paused", description: describeLag(delay), isMuch: false };
   }
-  if (found.delay !== undefined && found.ageMs < found.delay + DELAY_EXCESS_MS_MUCH) {
-    return { description: `${formatRoughMs(found.delay)} late on purpose`, isMuch: false };
+  if (ageMs === null) {
+    return behind("lag unknown");
   }
-  if (found.ageMs >= 1) {
-    return { description: `age ≤${formatRoughMs(found.ageMs)}`, isMuch: found.ageMs >= BEHIND_MS_MUCH };
+  // The age is only an upper bound, which also grows while a cut-off region misses nothing.
+  const amount = lagMs === undefined ? `age ≤${formatRoughMs(ageMs)}` : `lag ${formatRoughMs(lagMs)}`;
+  if (ageMs >= (delay ?? 0) + BEHIND_MS_MUCH) {
+    return behind(amount);
+  }
+  if (delay !== undefined) {
+    return following(`${formatRoughMs(delay)} late on purpose`);
   }
   // Not "up to date": a write that was committed after this poll can already have made a read stale.
-  return { description: found.lagMs ? `lag ${formatRoughMs(found.lagMs)}` : "no backlog", isMuch: false };
+  return following(lagMs === undefined && ageMs < 1 ? "no backlog" : amount);
 }
 
 /** Whether a client-only region is another cloud's region in a city that has datacenters. */
@@ -91,24 +122,35 @@ export function headlineOf(scene: Scene | null): string {
     return `No leader is known: a voter in ${primary} does not answer.`;
   }
   if (scene.leader === null) {
-    return `Writes are unavailable: ${primary} has no leader.`;
+    return `Writes are unavailable: ${primary} has no leader${describeLostMajority(scene)}.`;
   }
   if (scene.isFenced) {
     return `Writes are unavailable: ${primary} does not reach a majority of the regions.`;
   }
-  const others = scene.regions.map(({ region }) => region).filter((region) => region !== scene.primaryRegion);
-  const served = others.filter((region) =>
-    scene.datacenters.some((one) => one.region === region && one.state !== "starting"),
+  const groups = Object.groupBy(
+    scene.regions.map(({ region }) => region),
+    (region) => behindOf(scene, region).group ?? "none",
   );
-  const paused = served.filter((region) => scene.regions.some((one) => one.region === region && one.delay === "pause"));
-  const following = served.filter((region) => !paused.includes(region) && !behindOf(scene, region).isMuch).map(placeOf);
-  const lost = served.filter((region) => behindOf(scene, region).isMuch).map(placeOf);
+  const namesOf = (regions: readonly string[]): string => formatList(regions.map(placeOf));
+  const clausesOf = (group: keyof typeof GROUP_VERBS): readonly string[] => {
+    const regions = groups[group];
+    return regions === undefined ? [] : [`${namesOf(regions)} ${GROUP_VERBS[group][regions.length === 1 ? 0 : 1]}`];
+  };
   const sentences = [
-    `${primary} takes the writes${following.length === 0 ? "" : `, ${formatList(following)} follow${following.length === 1 ? "s" : ""}`}.`,
-    ...(lost.length === 0 ? [] : [`${formatList(lost)} ${lost.length === 1 ? "falls" : "fall"} behind.`]),
-    ...(paused.length === 0 ? [] : [`Replication is paused in ${formatList(paused.map(placeOf))}.`]),
+    [`${primary} takes the writes`, ...clausesOf("following")].join(", "),
+    ...(["behind", "down", "silent"] as const).flatMap(clausesOf),
+    ...(groups.paused === undefined ? [] : [`Replication is paused in ${namesOf(groups.paused)}`]),
   ];
-  return sentences.join(" ");
+  return `${sentences.join(". ")}.`;
+}
+
+/** Empty while a majority is up, as during an election. */
+function describeLostMajority(scene: Scene): string {
+  const voters = votersOf(scene);
+  const up = voters.filter(({ state }) => !AWAY_STATES.includes(state)).length;
+  return 2 * up > voters.length
+    ? ""
+    : `, because ${up} of ${formatCount(voters.length, "voter")} ${up === 1 ? "is" : "are"} up and it needs a majority`;
 }
 
 /** On a busy machine such a voter may be a leader that still serves its clients. */

@@ -1,5 +1,5 @@
 // The regions of a running cluster, with their datacenters and their replication lag.
-import { formatCount, formatRoughMs } from "@kvorum/base";
+import { formatCount } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
 import type { Scene, SceneDatacenter } from "../../protocol/scene.ts";
 import { behindOf, ROLE_HINTS, ROLE_LABELS } from "../labels/place-labels.ts";
@@ -17,36 +17,20 @@ export function RegionsPanel({ model }: { readonly model: Model }) {
   return (
     <section class="regions">
       {world.topology.regions.map(({ region }) => (
-        <RegionTable
-          key={region}
-          region={region}
-          scene={scene}
-          lagMs={sample?.hasWrites ? (sample.regions.find((it) => it.region === region)?.lagMs ?? null) : null}
-        />
+        <RegionTable key={region} region={region} scene={scene} />
       ))}
       {sample?.hasWrites ? null : <p class="regions-note">Lag is measured on writes. Start light traffic to see it.</p>}
     </section>
   );
 }
 
-interface RegionTableProps {
-  readonly region: string;
-  readonly scene: Scene;
-  /** Of the latest write; null if there was none lately. */
-  readonly lagMs: number | null;
-}
-
-function RegionTable({ region, scene, lagMs }: RegionTableProps) {
+function RegionTable({ region, scene }: { readonly region: string; readonly scene: Scene }) {
   const { description, isMuch } = behindOf(scene, region);
-  const isDelayed = scene.regions.some((it) => it.region === region && it.delay !== undefined);
-  const showsLag = lagMs !== null && !isMuch && !isDelayed && region !== scene.primaryRegion;
   return (
     <table>
       <caption>
         <strong>{placeOf(region)}</strong> {placeOf(region) === region ? null : region}
-        <span class={isMuch ? "regions-behind" : undefined}>
-          {showsLag ? `lag ${formatRoughMs(lagMs)}` : description}
-        </span>
+        <span class={isMuch ? "regions-behind" : undefined}>{description}</span>
       </caption>
       <tbody>
         {scene.datacenters

@@ -10,6 +10,7 @@ import {
   RouteTable,
   Waterfall,
 } from "@kvorum/drawing";
+import { placeOf } from "@kvorum/wan";
 import { useState } from "preact/hooks";
 import type { ProfileOverview, RequestOverview } from "../../protocol/api.ts";
 import type { Failure } from "../../protocol/update.ts";
@@ -163,7 +164,15 @@ export interface RequestFilter {
 function filterRequests(requests: readonly RequestOverview[], filter: RequestFilter): RequestOverview[] {
   const words = filter.text.toLowerCase().split(/\s+/);
   return requests.filter(({ name, route, region, status, failed, findings }) => {
-    const fields = [name, route, region, status, failed ? "error" : "", ...findings.flatMap(({ frames }) => frames)];
+    const fields = [
+      name,
+      route,
+      region,
+      placeOf(region),
+      status,
+      failed ? "error" : "",
+      ...findings.flatMap(({ frames }) => frames),
+    ];
     const text = fields.join(" ").toLowerCase();
     return (filter.route === null || filter.route === route) && words.every((word) => text.includes(word));
   });

@@ -1,9 +1,9 @@
 // The console of a running cluster: its three views. All stay mounted, so a draft or a lesson survives a look at another view.
 import { useComputed } from "@preact/signals";
-import { useState } from "preact/hooks";
 import type { ApiClient } from "../api/api-client.ts";
 import type { QueryContext } from "../api/use-query.ts";
 import { DatabaseView } from "../data/database-view.tsx";
+import { useKeptState } from "../hooks/use-kept-state.ts";
 import type { Model } from "../model.ts";
 import { RegionsPanel } from "../regions/regions-panel.tsx";
 import { RequestsView } from "../requests/requests-view.tsx";
@@ -24,16 +24,11 @@ interface LivePageProps {
 }
 
 export function LivePage({ model, api, defaultView }: LivePageProps) {
-  // The history entry remembers the view across a reload; the URL's fragment is taken by the token.
-  const [view, setView] = useState(VIEWS.find((name) => name === history.state) ?? defaultView);
-  const open = (name: View): void => {
-    history.replaceState(name, "");
-    setView(name);
-  };
+  const [view, open] = useKeptState("view", defaultView);
   // During an outage the header speaks for every view.
   const contextOf = (name: View): QueryContext => ({
     api,
-    mode: name === view && model.state.value === "connected" ? "poll" : "paused",
+    mode: model.state.value !== "connected" ? "offline" : name === view ? "poll" : "paused",
   });
   const lost = useComputed(() => model.scene.value?.lost ?? []);
   const regions = model.world.value?.topology.regions ?? [];

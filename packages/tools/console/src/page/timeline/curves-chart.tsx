@@ -20,14 +20,14 @@ const CURSOR = uPlot.sync("timeline");
 interface CurvesChartProps {
   readonly title: string;
   readonly data: Curves;
-  /** Every sample should have a value, so a gap at the end means that the present value is unknown. */
-  readonly isContinuous?: boolean;
+  /** The legend omits an older value. */
+  readonly legendAgeMsMax?: number;
   readonly timeRange: TimeRange;
   /** The class that gives a region its colour, as `--series`. */
   readonly colorClassOf: (region: string) => string;
 }
 
-export function CurvesChart({ title, data, isContinuous = false, timeRange, colorClassOf }: CurvesChartProps) {
+export function CurvesChart({ title, data, legendAgeMsMax = Infinity, timeRange, colorClassOf }: CurvesChartProps) {
   const place = useRef<HTMLDivElement>(null);
   const legend = useRef<HTMLUListElement>(null);
   const chart = useRef<uPlot | null>(null);
@@ -65,7 +65,7 @@ export function CurvesChart({ title, data, isContinuous = false, timeRange, colo
         <ul ref={legend}>
           {data.curves.map((curve) => (
             <li key={curve.id} class={colorClassOf(curve.region)}>
-              <LineKey dash={curve.dash} /> {curve.name} <strong>{latestOf(curve, isContinuous)}</strong>
+              <LineKey dash={curve.dash} /> {curve.name} <strong>{latestOf(curve, data.atMs, legendAgeMsMax)}</strong>
             </li>
           ))}
         </ul>
@@ -83,9 +83,10 @@ function LineKey({ dash }: Pick<Curve, "dash">) {
   );
 }
 
-function latestOf({ valuesMs }: Curve, isContinuous: boolean): string {
-  const latest = valuesMs.findLast((value) => isContinuous || value !== null);
-  return latest === undefined || latest === null ? "–" : formatRoughMs(latest);
+function latestOf({ valuesMs }: Curve, atMs: Curves["atMs"], ageMsMax: number): string {
+  const sinceMs = (atMs.at(-1) ?? 0) - ageMsMax;
+  const latest = valuesMs.findLast((value, i) => value !== null && (atMs[i] ?? 0) >= sinceMs);
+  return latest == null ? "–" : formatRoughMs(latest);
 }
 
 function tableOf({ atMs, curves }: Curves): uPlot.AlignedData {
@@ -106,6 +107,17 @@ function sizeOf({ clientWidth, clientHeight }: HTMLElement): Size {
 function roundUp(valueMs: number): number {
   const unit = 10 ** Math.floor(Math.log10(valueMs));
   return unit * ([1, 2, 3, 4, 6].find((factor) => factor * unit >= valueMs) ?? 10);
+}
+
+/** Not rounded: half of 5 minutes is not "3 min". */
+function formatTick(valueMs: number): string {
+  return valueMs < 1_000 ? `${valueMs} ms` : `${valueMs / 1_000} s`;
+}
+
+/** The values beside a gap get a dot, since a single one draws no line. */
+function endsOfLines({ data }: uPlot, series: number): number[] {
+  const values = [...(data[series] ?? [])];
+  return [...values.keys()].filter((i) => values[i] != null && (values[i - 1] == null || values[i + 1] == null));
 }
 
 function optionsFor(curves: readonly Curve[], { shown, colorOf, size }: Look): uPlot.Options {
@@ -135,7 +147,7 @@ function optionsFor(curves: readonly Curve[], { shown, colorOf, size }: Look): u
         size: SCALE_WIDTH,
         splits: (_, __, ___, top) => [0, top / 2, top],
         ticks: { show: false },
-        values: (_, all) => all.map(formatRoughMs),
+        values: (_, all) => all.map(formatTick),
       },
     ],
     series: [
@@ -144,8 +156,7 @@ function optionsFor(curves: readonly Curve[], { shown, colorOf, size }: Look): u
         stroke: () => colorOf(i),
         width: 2,
         dash: [...dash],
-        spanGaps: true,
-        points: { size: 5 },
+        points: { show: false, filter: endsOfLines, size: 4, fill: () => colorOf(i) },
       })),
     ],
   };

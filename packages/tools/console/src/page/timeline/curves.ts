@@ -1,5 +1,6 @@
 // Converts samples to time series: one per region, or per region and kind of operation.
 import { placeOf } from "@kvorum/wan";
+import { SILENCE_MS_MAX } from "../../protocol/limits.ts";
 import type { OperationKind, Sample } from "../../protocol/update.ts";
 
 export interface Curve {
@@ -25,7 +26,8 @@ const OPERATIONS: Readonly<Record<OperationKind, { readonly name: string; readon
 };
 
 /** The lag of each region. */
-export function ageCurves(samples: readonly Sample[]): Curves {
+export function lagCurves(taken: readonly Sample[]): Curves {
+  const samples = withGaps(taken);
   const regions = new Set(samples.flatMap((sample) => sample.regions.map(({ region }) => region)));
   return {
     atMs: samples.map(({ atMs }) => atMs),
@@ -41,7 +43,7 @@ export function ageCurves(samples: readonly Sample[]): Curves {
 
 /** Read and write latency, by client region. */
 export function latencyCurves(samples: readonly Sample[]): Curves {
-  const measured = samples.filter(({ latencies }) => latencies.length > 0);
+  const measured = withGaps(samples);
   const rows = new Map(
     measured.flatMap(({ latencies }) => latencies.map((row) => [`${row.region} ${row.operation}`, row] as const)),
   );
@@ -60,12 +62,23 @@ export function latencyCurves(samples: readonly Sample[]): Curves {
   };
 }
 
-/** Downsamples to at most `most` points, including the last. */
+/** At most `most` of the times at which something was measured, including the last. */
 export function downsample({ atMs, curves }: Curves, most: number): Curves {
-  const every = Math.max(1, Math.ceil(atMs.length / most));
-  const isKept = (_: unknown, i: number): boolean => (atMs.length - 1 - i) % every === 0;
+  const measured = [...atMs.keys()].filter((i) => curves.some(({ valuesMs }) => valuesMs[i] !== null));
+  const every = Math.max(1, Math.ceil(measured.length / most));
+  const kept = new Set(measured.filter((_, i) => (measured.length - 1 - i) % every === 0));
+  const isKept = (_: unknown, i: number): boolean => kept.has(i);
   return {
     atMs: atMs.filter(isKept),
     curves: curves.map((curve) => ({ ...curve, valuesMs: curve.valuesMs.filter(isKept) })),
   };
+}
+
+/** The console takes no samples while no page is open, or while it is suspended. An empty one interrupts the lines there. */
+function withGaps(samples: readonly Sample[]): readonly Sample[] {
+  return samples.flatMap((sample, i) =>
+    sample.atMs - (samples[i - 1] ?? sample).atMs > SILENCE_MS_MAX
+      ? [{ ...sample, atMs: sample.atMs - SILENCE_MS_MAX, regions: [], latencies: [] }, sample]
+      : sample,
+  );
 }

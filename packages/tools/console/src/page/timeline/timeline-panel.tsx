@@ -4,10 +4,11 @@ import { formatRoughMs } from "@kvorum/base";
 import { regionClass } from "@kvorum/drawing";
 import { effect, type ReadonlySignal, useComputed, useSignal } from "@preact/signals";
 import { useEffect, useMemo } from "preact/hooks";
+import { LAG_SHOWN_MS } from "../../protocol/limits.ts";
 import { formatTime } from "../clients/format.ts";
 import type { Model } from "../model.ts";
 import { Annotations } from "./annotations.tsx";
-import { ageCurves, type Curves, downsample, latencyCurves } from "./curves.ts";
+import { type Curves, downsample, lagCurves, latencyCurves } from "./curves.ts";
 import { CurvesChart } from "./curves-chart.tsx";
 import { PlaybackControls } from "./playback-controls.tsx";
 import { reachOf, type TimeRange, timeRangeTo } from "./time-range.ts";
@@ -41,9 +42,9 @@ interface PlotsProps {
 
 function Plots({ model, timeRange }: PlotsProps) {
   const samples = useThrottled(model.samples, REDRAWN_MS_MIN).value;
-  const { ages, latencies } = useMemo(() => {
+  const { lags, latencies } = useMemo(() => {
     const shown = samples.filter(({ atMs }) => atMs >= timeRange.fromMs);
-    return { ages: ageCurves(shown), latencies: latencyCurves(shown) };
+    return { lags: lagCurves(shown), latencies: latencyCurves(shown) };
   }, [samples, timeRange.fromMs]);
   const regions = model.world.value?.topology.regions ?? [];
   // A running scenario brings its own traffic.
@@ -55,8 +56,8 @@ function Plots({ model, timeRange }: PlotsProps) {
         <Annotations model={model} timeRange={timeRange} />
         <CurvesChart
           title="Replication lag by region"
-          isContinuous
-          data={ages}
+          legendAgeMsMax={LAG_SHOWN_MS}
+          data={lags}
           timeRange={timeRange}
           colorClassOf={colorClassOf}
         />
@@ -66,14 +67,14 @@ function Plots({ model, timeRange }: PlotsProps) {
           timeRange={timeRange}
           colorClassOf={colorClassOf}
         />
-        {samples.at(-1)?.hasWrites === true || isRunning ? null : (
+        {samples.at(-1)?.hasWrites !== false || isRunning ? null : (
           <p class="timeline-empty">
             Nothing was written {model.world.value?.mode === "live" ? "since the console started" : "yet"}.
           </p>
         )}
       </div>
       <div class="timeline-footer">
-        <AsTable ages={ages} latencies={latencies} />
+        <AsTable lags={lags} latencies={latencies} />
         <button type="button" disabled={isRunning} onClick={() => model.act({ kind: "traffic" })}>
           Start light traffic
         </button>
@@ -83,7 +84,7 @@ function Plots({ model, timeRange }: PlotsProps) {
 }
 
 /** The charts as tables, rendered on demand. */
-function AsTable({ ages, latencies }: { readonly ages: Curves; readonly latencies: Curves }) {
+function AsTable({ lags, latencies }: { readonly lags: Curves; readonly latencies: Curves }) {
   const isOpen = useSignal(false);
   return (
     <details
@@ -95,7 +96,7 @@ function AsTable({ ages, latencies }: { readonly ages: Curves; readonly latencie
       <summary>The charts as tables</summary>
       {isOpen.value ? (
         <>
-          <CurvesTable title="Replication lag by region" curves={downsample(ages, TABLE_ROWS_MAX)} />
+          <CurvesTable title="Replication lag by region" curves={downsample(lags, TABLE_ROWS_MAX)} />
           <CurvesTable title="Read and write latency" curves={downsample(latencies, TABLE_ROWS_MAX)} />
         </>
       ) : null}
