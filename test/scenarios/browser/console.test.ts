@@ -77,6 +77,30 @@ test("console: a lag from the CLI is listed, and the page's Heal ends it", async
   await page.getByRole("button", { name: /^Heal: / }).waitFor({ state: "detached" });
 });
 
+test("console: a second tab neither shows nor replaces the answers of the first", async () => {
+  await using second = await browser.newPage();
+  await second.goto(page.url());
+  const answerIn = (tab: Page) => tab.getByRole("region", { name: "Client B" }).getByRole("status");
+  await second.getByRole("textbox", { name: "Key" }).fill("other");
+  expect(await answerIn(second).textContent()).toBe("");
+  await second.getByRole("region", { name: "Client B" }).getByRole("button", { name: "Read" }).click();
+  await answerIn(second)
+    .filter({ hasText: /Read in.*key other/ })
+    .waitFor();
+  await page.getByRole("heading", { name: "other in every region" }).waitFor();
+  expect(await answerIn(page).textContent()).toContain("key greeting");
+});
+
+test("console: the notice of a failover ends when the CLI moves the primary region back", async () => {
+  await page.getByRole("button", { name: /^Frankfurt/ }).click();
+  await page.getByRole("button", { name: "Fail over to Frankfurt: Planned" }).click();
+  const notice = page.getByText("The failover to Frankfurt lost nothing. With 2 voters in Frankfurt, one failure");
+  await notice.waitFor();
+  expect(await workplace.run("failover", "--to", "us-east4")).toMatchObject({ exitCode: 0 });
+  await page.getByRole("heading", { name: /^Virginia takes the writes/ }).waitFor();
+  expect(await notice.count()).toBe(0);
+});
+
 test("console: a datacenter killed from the CLI is shown as down", async () => {
   await workplace.run("fault", "kill", "europe-west3-b");
   await page.getByRole("button", { name: /^europe-west3-b, .*down/ }).waitFor();

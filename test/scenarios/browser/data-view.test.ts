@@ -107,6 +107,8 @@ test("data view: an edit keeps every type, and changes one only after confirmati
   await ui.click("Change types and save");
   await awaitText("Committed.");
   expect((await kv.get(["account", 1])).value).toStrictEqual({ ...ADA, name: "Grace", id: 7 });
+  await kv.set(["account", 1], ADA);
+  await awaitText("A later write replaced your change.");
 });
 
 test("data view: neither an edit nor a delete overwrites a concurrent write", async () => {
@@ -135,7 +137,7 @@ test("data view: deletes an undecodable entry, and creates only keys that do not
     ["count", "1", "this key already exists"],
     ["broken", "{", "cannot read the value"],
     ["broken", '[{"$u64":"1"}]', "cannot store"],
-    ["broken", "5n", "Saving keeps any expiry"],
+    ["broken", "5n", "Committed."],
   ] as const) {
     await ui.pane("Entry").getByLabel("Key").fill(key);
     await editor().fill(value);
@@ -170,6 +172,17 @@ test("data view: after the only entry of the last page is deleted, the page befo
   await setPrefix("");
 });
 
+test("data view: a reload keeps the database and the prefix", async () => {
+  await ui.page.getByLabel("Database").selectOption("");
+  await setPrefix("count");
+  await ui.page.reload();
+  await ui.page.getByLabel("Database").getByText("shop").waitFor({ state: "attached" });
+  expect(await ui.page.getByLabel("Key prefix").inputValue()).toBe("count");
+  expect(await ui.page.getByLabel("Database").inputValue()).toBe("");
+  await ui.page.getByLabel("Database").selectOption("shop");
+  await setPrefix("");
+});
+
 test("data view: shows the old version of a partitioned region, and a region that is down", async () => {
   const old = await kv.get(["order", 2]);
   await ui.click('["order", 2]');
@@ -184,6 +197,11 @@ test("data view: shows the old version of a partitioned region, and a region tha
   await ui.click("Delete");
   await ui.click("Delete in all regions");
   await awaitText("Deleted. europe-west3 has not received it yet.");
+  await ui.click("New entry");
+  await ui.pane("Entry").getByLabel("Key").fill("fresh");
+  await editor().fill("1");
+  await ui.click("Create");
+  await awaitText("Committed. europe-west3 has not received it yet.");
   await ask(workplace, "fault", "kill", "virginia");
   await awaitRow("Regions", "us-east4unreachable");
   await awaitText("read at frankfurt, may be behind");

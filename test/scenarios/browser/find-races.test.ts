@@ -34,4 +34,5 @@ test("find races: the console shows a request that was just made, with its calls
   expect(await ui.pane("Races").textContent()).toContain('set ["note", "1"]');
   expect(await ui.pane("Races").textContent()).toMatch(/keep strong\s*db\.ts:40/);
   await expectUsableLayout(ui.page);
+  expect((await ui.pane("Waterfall").boundingBox())?.height).toBeGreaterThan(200);
 });

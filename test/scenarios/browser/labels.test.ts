@@ -122,3 +122,117 @@ test("clients: a refused value stays in its field", async () => {
   await card.getByText("cannot be represented exactly").waitFor();
   expect(await card.getByRole("textbox").inputValue()).toBe("12345678901234567890");
 });
+
+/** The times and values of a region's points in the lag chart, in ms, by the chart's table. */
+async function lagPointsOf(
+  page: Page,
+  name: string,
+  lastTime: RegExp,
+): Promise<readonly { atMs: number; lagMs: number }[]> {
+  const table = page.getByRole("table", { name: "Replication lag by region" });
+  if (!(await table.isVisible())) {
+    await page.getByText("The charts as tables").click();
+  }
+  // The charts follow a replay with a delay.
+  await table.getByRole("rowheader", { name: lastTime }).first().waitFor();
+  const [names = [], ...rows] = (await table.getByRole("row").allInnerTexts()).map((row) => row.split("\t"));
+  const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, min: 60_000 };
+  return rows.flatMap((cells) => {
+    const [minutes = 0, seconds = 0] = (cells[0] ?? "").split(":").map(Number);
+    const [amount, unit = ""] = (cells[names.indexOf(name)] ?? "").split(" ");
+    return unit === "" ? [] : { atMs: 1_000 * (60 * minutes + seconds), lagMs: Number(amount) * (UNITS_MS[unit] ?? 0) };
+  });
+}
+
+/** The share of the lag chart's pixel columns in which a curve is drawn. The grid and the labels are grey. */
+function drawnShareOf(page: Page): Promise<number> {
+  return page
+    .locator(".timeline-plot canvas")
+    .first()
+    .evaluate((canvas) => {
+      const [width, height] = ["width", "height"].map((name) => Number(canvas.getAttribute(name))) as [number, number];
+      const { data } = Reflect.get(canvas, "getContext").call(canvas, "2d").getImageData(0, 0, width, height);
+      const columns = new Set<number>();
+      for (let i = 0; i < data.length; i += 4) {
+        const [red, green, blue, alpha] = data.subarray(i, i + 4);
+        if (alpha > 200 && Math.max(red, green, blue) - Math.min(red, green, blue) > 60) {
+          columns.add((i / 4) % width);
+        }
+      }
+      return columns.size / width;
+    });
+}
+
+test("lag chart: nothing is drawn while the cluster is idle, or while a region is down", async () => {
+  const datacenters = [`${SINGAPORE}-a`, `${SINGAPORE}-b`].map(parseDatacenterId);
+  const acts: Timed[] = [
+    [500, set(VIRGINIA, "first")],
+    [10_000, fault({ kind: "kill", datacenters })],
+    [10_500, set(VIRGINIA, "second")],
+    [15_000, fault({ kind: "restart", datacenters, stopFirst: false })],
+  ];
+  await using page = await open(acts, 19_000);
+  const [first, ...afterRestart] = await lagPointsOf(page, "Singapore", /^0:15/);
+  expect(first).toEqual({ atMs: expect.closeTo(750, -3), lagMs: expect.closeTo(110, -2) });
+  expect(afterRestart).not.toEqual([]);
+  for (const point of afterRestart) {
+    expect(point).toEqual({ atMs: expect.closeTo(15_300, -3), lagMs: expect.closeTo(4_700, -3) });
+  }
+  const share = await drawnShareOf(page);
+  expect(share).toBeGreaterThan(0);
+  expect(share).toBeLessThan(0.1);
+});
+
+test("lag chart: a lost majority gives the primary region no lag, and the headline names it", async () => {
+  const followers = fault({ kind: "kill", datacenters: ["us-east4-b", "us-east4-c"].map(parseDatacenterId) });
+  await using page = await open(
+    [
+      [500, set(VIRGINIA, "first")],
+      [10_000, followers],
+    ],
+    15_000,
+  );
+  await page.getByRole("heading", { name: /Virginia has no leader, because 1 of 3 voters is up/ }).waitFor();
+  expect(await lagPointsOf(page, "Virginia", /^0:00/)).toEqual([
+    { atMs: expect.closeTo(750, -3), lagMs: expect.closeTo(0, -1) },
+  ]);
+});
+
+test("labels: a cut-off region with a longer log than the new primary's falls behind, and its lost writes are in sight", async () => {
+  const more = Array.from({ length: 40 }, (_, i): Timed => [1_200 + 10 * i, set(VIRGINIA, `more ${i}`)]);
+  const acts: Timed[] = [[0, { kind: "traffic" }], ...LOSS, ...more, [1_700, FAILOVER]];
+  await using page = await open(acts, 16_000);
+  await page
+    .getByRole("heading", { name: "Frankfurt takes the writes, Singapore follows. Virginia falls behind." })
+    .waitFor();
+  await page.getByRole("button", { name: "Virginia missed the failover" }).waitFor();
+  await page.getByRole("button", { name: "Lost writes" }).click();
+  const list = page.getByRole("dialog", { name: "Lost writes" });
+  expect(await list.textContent()).toMatch(/\d+ writes of other clients.*greeting = discarded.*greeting = more 39/);
+  const { y, height } = (await list.boundingBox()) ?? { y: -1, height: 0 };
+  expect(y).toBeGreaterThanOrEqual(0);
+  expect(y + height).toBeLessThanOrEqual(page.viewportSize()?.height ?? 0);
+});
+
+test("labels: a lost session is explained once and replaced, and the lost writes outlast a failover back", async () => {
+  const acts: Timed[] = [
+    ...LOSS,
+    [1_200, get(VIRGINIA, "session")],
+    [1_500, FAILOVER],
+    [14_000, fault({ kind: "heal", a: null, b: null })],
+    [18_000, fault({ kind: "failover", to: parseRegion(VIRGINIA), force: false })],
+    [22_000, get(VIRGINIA, "session")],
+  ];
+  await using page = await open(acts, 23_000);
+  expect(await answerOf(page, "B")).toMatch(/✕ Failed.*key greeting.*has started a new session/s);
+  await page.getByText("The failover to Virginia lost nothing.").waitFor();
+  await page.getByText("1 acknowledged write was lost").waitFor();
+  await page.getByRole("button", { name: "Play" }).click();
+  const card = page.getByRole("region", { name: "Client B" });
+  await card.getByRole("radio", { name: "session" }).check();
+  await card.getByRole("button", { name: "Read" }).click();
+  await card
+    .getByRole("status")
+    .filter({ hasText: /Read in .*: kept/ })
+    .waitFor();
+});

@@ -112,6 +112,8 @@ test("requests view: filters by route and by text, and shows paths, keys and fil
   await ui.pane("Findings").getByRole("button", { name: "GET /notes" }).click();
   expect(await rows.count()).toBe(3);
   await ui.click("GET /notes ×");
+  await ui.page.getByLabel("Filter requests").fill("singapore");
+  expect(await rows.count()).toBe(11);
   await ui.page.getByLabel("Filter requests").fill("EUROPE get");
   expect(await rows.count()).toBe(12);
   await rows.filter({ hasText: MARKUP }).click();
