@@ -13,6 +13,7 @@ import { runnerImport } from "vite";
 import { expect, onTestFinished, test } from "vitest";
 import { Playback } from "../../playground/playback.ts";
 import type { Command } from "../../protocol/channel.ts";
+import type { SceneDatacenter } from "../../protocol/scene.ts";
 import type { Update } from "../../protocol/update.ts";
 import type { ReadLevel, UserAction } from "../../protocol/user-action.ts";
 import { activeFaults } from "../faults/active-faults.ts";
@@ -156,7 +157,7 @@ class Session {
     return this.model.scene.value?.primaryRegion ?? "";
   }
 
-  datacentersOf(isWanted: (one: { readonly region: string; readonly state: string }) => boolean) {
+  datacentersOf(isWanted: (one: SceneDatacenter) => boolean) {
     return (this.model.scene.value?.datacenters ?? []).filter(isWanted).map((one) => parseDatacenterId(one.datacenter));
   }
 }
@@ -196,6 +197,10 @@ async function read(session: Session, oracle: Oracle, region: string, consistenc
 }
 
 async function changeLag(session: Session, oracle: Oracle, region: string, lag: InjectedLag | null): Promise<void> {
+  // A planned failover that timed out leaves voters there, which refuse a lag.
+  if (session.datacentersOf((one) => one.region === region && one.part === "voter").length > 0) {
+    return;
+  }
   const datacenters = session.datacentersOf((one) => one.region === region);
   expect(await session.inflict({ kind: "lag", datacenters, lag })).toMatchObject({ outcome: { kind: "done" } });
   if (lag === null) {
