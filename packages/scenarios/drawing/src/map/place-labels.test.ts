@@ -24,3 +24,17 @@ test("placeLabels: names of neighbours are on different sides", () => {
   expect(first?.anchor).toBe("start");
   expect(second?.anchor).not.toBe("start");
 });
+
+test("placeLabels: a label without a free side moves away, and points to its place", () => {
+  const [london] = placeLabels(
+    [
+      { x: 340, y: 72, radius: 9, text: "London" },
+      { x: 345, y: 92, radius: 9, text: "Paris" },
+      { x: 360, y: 74, radius: 9, text: "Frankfurt" },
+      { x: 320, y: 70, radius: 9, text: "Dublin" },
+      { x: 350, y: 50, radius: 9, text: "Oslo" },
+    ],
+    FRAME,
+  );
+  expect(london?.pointer).toMatch(/^M340 72L/);
+});

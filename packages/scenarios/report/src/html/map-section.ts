@@ -48,7 +48,7 @@ export function regionMap(
 ${Land()}
 ${primary === undefined ? null : replicated.map((to) => markup`<path class="way" d="${arcBetween(primary, to).path}"/>`)}
 ${points.map((point) => markup`<g class="${regionClass(regions, point.region)}">${regionMark(point, point.region === primaryRegion)}</g>`)}
-${placeLabels(points, frame).map(({ x, y, anchor, text }) => markup`<text class="map-label" x="${x}" y="${y}" text-anchor="${anchor}">${text}</text>`)}
+${placeLabels(points, frame).map(({ x, y, anchor, text, pointer }) => markup`${pointer === undefined ? null : markup`<path class="pointer" d="${pointer}"/>`}<text class="map-label" x="${x}" y="${y}" text-anchor="${anchor}">${text}</text>`)}
 </svg>`;
 }
 
