@@ -20,7 +20,7 @@ const STRIP = { width: 830, height: 250 };
 const STRIP_STYLE = `
   body * { visibility: hidden; }
   .map-frame, .map-frame *, .clients-watched, .clients-watched *, .clients-card:last-child, .clients-card:last-child * { visibility: visible; }
-  .clients-card :is(form, .clients-follows, .clients-legs, .clients-headline small), .map-middle.map-idle { display: none !important; }
+  .clients-card :is(form, .clients-follows, .clients-legs, .clients-headline small), .map-dot { display: none !important; }
   .map-frame { position: fixed !important; inset: 0 auto 0 8px !important; width: 494px; height: 100vh !important; }
   .clients-card:last-child { position: fixed; top: 8px; right: 8px; width: 304px; height: 164px; min-height: 0; }
   .clients-card .clients-answer { min-height: 0; }

@@ -112,7 +112,7 @@ test("page: on a phone nothing overflows, and no map labels overlap", async () =
   await using shown = await server.open(browser, PHONE);
   expect(await contentWidth(shown.page)).toBe(PHONE.viewport.width);
   expect(await overflowing(shown.page)).toEqual([]);
-  expect(await overlapping(shown.page, ".map-name, .map-middle:not(.map-idle) span, .map-named span")).toEqual([]);
+  expect(await overlapping(shown.page, ".map-name, .map-middle:not(.map-dot) span, .map-named span")).toEqual([]);
 });
 
 test("page: the map names a region without datacenters only once it has a client or a fault", async () => {

@@ -6,7 +6,7 @@ export { HeatMap } from "./chart/heat-map.ts";
 export { hasValues, TimeChart, type TimeChartOptions, type TimeSeries } from "./chart/time-chart.ts";
 export type { Box, Point, Size } from "./geometry.ts";
 export { type Arc, arcBetween } from "./map/arc-between.ts";
-export { freestOf, isFree, moveInside, spreadApart } from "./map/free-space.ts";
+export { isFree, moveInside, spreadApart } from "./map/free-space.ts";
 export { Land } from "./map/land.ts";
 export { layOutMap, type MapLayout, ringAround } from "./map/lay-out-map.ts";
 export { type LabelledPoint, type PlacedLabel, placeLabels } from "./map/place-labels.ts";

@@ -1,17 +1,21 @@
 // Keeps the markers and labels of a map from overlapping, in reports and in the console. A frame starts at 0, 0.
 import type { Box, Point, Size } from "../geometry.ts";
+import { placeInGrid } from "./place-in-grid.ts";
 
-/** A layout converges in fewer iterations, or never if there is no space. */
+/** A layout converges in fewer iterations, or never if boxes block each other. */
 const ROUNDS_MAX = 200;
 /** An overlap that is too small to see. */
 const OVERLAP_IGNORED = 0.5;
 
-/** Separates overlapping boxes with minimal movement, and keeps them inside the frame. Returns them in input order. */
+/**
+ * Separates overlapping boxes with minimal movement, and keeps them inside the frame. Boxes that block each other are put in a
+ * grid instead. Returns them in input order.
+ */
 export function spreadApart(boxes: readonly Box[], frame: Size): readonly Box[] {
   const spread = boxes.map((box) => ({ ...moveInside(box, frame) }));
   const pairs = spread.flatMap((a, i) => spread.slice(i + 1).map((b) => [a, b] as const));
-  for (let round = 0, isSettled = false; round < ROUNDS_MAX && !isSettled; round++) {
-    isSettled = true;
+  for (let round = 0; round < ROUNDS_MAX; round++) {
+    let isSettled = true;
     for (const [a, b] of pairs) {
       const push = pushBetween(a, b);
       if (push !== null) {
@@ -20,8 +24,11 @@ export function spreadApart(boxes: readonly Box[], frame: Size): readonly Box[] 
         Object.assign(b, moveInside({ ...b, x: b.x + push.x, y: b.y + push.y }, frame));
       }
     }
+    if (isSettled) {
+      return spread;
+    }
   }
-  return spread;
+  return placeInGrid(boxes, frame);
 }
 
 /** The nearest position at which the box is inside the frame. */

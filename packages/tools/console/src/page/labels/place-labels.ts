@@ -104,6 +104,11 @@ function replicationOf({ ageMs, lagMs, delay, isInOldEpoch }: SceneRegion): Behi
   return following(lagMs === undefined && ageMs < 1 ? "no backlog" : amount);
 }
 
+/** A region's city, or its code if another region is in the same city. */
+export function distinctNameOf(topology: Topology, region: string): string {
+  return isSecondInPlace(topology, region) ? region : placeOf(region);
+}
+
 /** Whether a client-only region is another cloud's region in a city that has datacenters. */
 export function isSecondInPlace({ regions }: Topology, region: string): boolean {
   return regions.some((one) => one.region !== region && placeOf(one.region) === placeOf(region));

@@ -2,18 +2,20 @@
 import { useEffect, useState } from "preact/hooks";
 import type { FlowKind } from "../../protocol/update.ts";
 import type { Model } from "../model.ts";
+import type { DrawnLink } from "./drawn-links.ts";
 import { findRegion } from "./find-path.ts";
 import type { MapLayout } from "./map-layout.ts";
 
 interface FlowCountsProps {
   readonly model: Model;
   readonly layout: MapLayout;
+  readonly links: readonly DrawnLink[];
   readonly hidden: ReadonlySet<FlowKind>;
 }
 
 const COUNTED_MS = 1_000;
 
-export function FlowCounts({ model, layout, hidden }: FlowCountsProps) {
+export function FlowCounts({ model, layout, links, hidden }: FlowCountsProps) {
   const [counts, setCounts] = useState<ReadonlyMap<string, number>>(new Map());
   useEffect(() => {
     let running = new Map<string, number>();
@@ -36,10 +38,10 @@ export function FlowCounts({ model, layout, hidden }: FlowCountsProps) {
   }, [model, layout, hidden]);
   return (
     <div class="map-counts">
-      {layout.links.map(({ a, b, label: { x, y } }) => {
+      {links.map(({ a, b, label }) => {
         const key = `${a.region} ${b.region}`;
-        return (
-          <span key={key} style={{ left: `${x}px`, top: `${y + 24}px` }}>
+        return label === null ? null : (
+          <span key={key} style={{ left: `${label.x}px`, top: `${label.y + 24}px` }}>
             {counts.get(key) ?? 0} messages/s
           </span>
         );

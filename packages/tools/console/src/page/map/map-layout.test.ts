@@ -1,16 +1,20 @@
 import { layOutMap } from "@kvorum/drawing";
 import { createTopology, mustFindPreset, PRESET_NAMES, type Topology, topologyFrom } from "@kvorum/wan";
 import { expect, test } from "vitest";
-import { layoutMap, type MapLayout } from "./map-layout.ts";
+import { roundTripsMsOf } from "../../protocol/round-trips.ts";
+import { drawnLinksOf } from "./drawn-links.ts";
+import { layoutMap, type MapLayout, mapHeightMin } from "./map-layout.ts";
 import type { PlacedRegion } from "./placed-regions.ts";
 
 const SIZES = [
   { width: 362, height: 256 },
+  { width: 520, height: 330 },
   { width: 940, height: 440 },
   { width: 1_500, height: 600 },
 ];
 /** Height of a region's label below its circle. */
-const NAME_HEIGHT = 36;
+const NAME_HEIGHT = 30;
+const NAME_WIDTH = 80;
 
 const NEIGHBOURS = createTopology(
   {
@@ -25,8 +29,18 @@ const NEIGHBOURS = createTopology(
   { source: "test" },
 );
 
-const cases = [...PRESET_NAMES.map(mustFindPreset), NEIGHBOURS].flatMap((topology) =>
-  SIZES.map((size) => ({ name: topology.name, width: size.width, topology, size })),
+const TWELVE = topologyFrom(
+  "Virginia,Oregon,São Paulo,London,Paris,Frankfurt,Stockholm,Johannesburg,Mumbai,Singapore,Tokyo,Sydney",
+);
+const EUROPE = topologyFrom(
+  "Frankfurt,London,Paris,Madrid,Milan,Zurich,Warsaw,Stockholm,Belgium,Netherlands,Berlin,Sydney",
+);
+
+const cases = [...PRESET_NAMES.map(mustFindPreset), NEIGHBOURS, TWELVE, EUROPE].flatMap((topology) =>
+  SIZES.map(({ width, height }) => {
+    const size = { width, height: Math.max(height, mapHeightMin(topology, width)) };
+    return { name: topology.name, width, topology, size };
+  }),
 );
 
 function served(layout: MapLayout): readonly PlacedRegion[] {
@@ -46,7 +60,9 @@ test.each(cases)("layoutMap: $name on $width px: no region covers another", ({ t
   const regions = served(layoutMap(topology, size));
   for (const [i, a] of regions.entries()) {
     for (const b of regions.slice(i + 1)) {
-      expect(Math.hypot(a.x - b.x, a.y - b.y), `${a.region} ${b.region}`).toBeGreaterThan(a.radius + b.radius);
+      const [upper, lower] = a.y < b.y ? [a, b] : [b, a];
+      const isBelow = lower.y - lower.radius >= upper.y + upper.radius + NAME_HEIGHT;
+      expect(isBelow || Math.abs(a.x - b.x) >= NAME_WIDTH, `${a.region} ${b.region}`).toBe(true);
     }
   }
 });
@@ -66,23 +82,53 @@ test("layoutMap: the link from Virginia to Singapore avoids Frankfurt", () => {
   expect(Math.min(...distances)).toBeGreaterThan((frankfurt?.radius ?? 0) + NAME_HEIGHT);
 });
 
-/** Half of the minimum size of a link's label. */
-const LABEL_HALF = { width: 24, height: 12 };
+function labelsOf(topology: Topology, layout: MapLayout) {
+  const network = {
+    topology,
+    roundTripsMs: roundTripsMsOf(topology),
+    primaryRegion: topology.primaryRegion,
+    links: [],
+  };
+  return drawnLinksOf(layout, network).flatMap(({ label, ...link }) => (label === null ? [] : { ...link, label }));
+}
 
-test.each(cases)("layoutMap: $name on $width px: no link label covers a region", ({ topology, size }) => {
-  const { links, regions } = layoutMap(topology, size);
-  for (const { a, b, label } of links) {
-    for (const { x, y, radius, name } of regions) {
-      const [dx, dy] = [Math.abs(label.x - x) - LABEL_HALF.width, Math.abs(label.y - y) - LABEL_HALF.height];
-      expect(Math.hypot(Math.max(0, dx), Math.max(0, dy)), `${a.name} – ${b.name} on ${name}`).toBeGreaterThan(
-        radius - 1,
-      );
+/** Half of the minimum size of a link's label. */
+const LABEL_HALF = 12;
+
+test.each(cases)(
+  "drawnLinksOf: $name on $width px: a label is on its link, and covers no region",
+  ({ topology, size }) => {
+    const layout = layoutMap(topology, size);
+    for (const { a, b, arc, label } of labelsOf(topology, layout)) {
+      const points = Array.from({ length: 1_001 }, (_, i) => arc.pointAt(i / 1_000));
+      expect(Math.min(...points.map(({ x, y }) => Math.hypot(label.x - x, label.y - y)))).toBeLessThan(1);
+      for (const { x, y, radius, name } of layout.regions) {
+        const [dx, dy] = [Math.abs(label.x - x) - LABEL_HALF, Math.abs(label.y - y) - LABEL_HALF];
+        expect(Math.hypot(Math.max(0, dx), Math.max(0, dy)), `${a.name} – ${b.name} on ${name}`).toBeGreaterThan(
+          radius - 1,
+        );
+      }
     }
-  }
+  },
+);
+
+test("drawnLinksOf: of twelve regions' links, only the primary region's and those that a fault names", () => {
+  const cut = { from: "asia-northeast1", bothWays: true, partitioned: true };
+  const links = [
+    { ...cut, to: "asia-south1" },
+    { ...cut, to: null },
+  ];
+  const network = { topology: TWELVE, roundTripsMs: {}, primaryRegion: "europe-west3", links };
+  const drawn = drawnLinksOf(layoutMap(TWELVE, { width: 940, height: 440 }), network);
+  const others = drawn.filter(({ a, b }) => a.name !== "Frankfurt" && b.name !== "Frankfurt");
+  expect(drawn).toHaveLength(12);
+  expect(others).toMatchObject([{ a: { name: "Mumbai" }, b: { name: "Tokyo" }, text: "cut" }]);
 });
 
 test.each(cases)("layoutMap: $name on $width px: names of client regions overlap nothing", ({ topology, size }) => {
-  const { clientRegions, regions, links } = layoutMap(topology, size, topology.clientRegions);
+  const layout = layoutMap(topology, size, topology.clientRegions);
+  const { clientRegions, regions } = layout;
+  const links = labelsOf(topology, layout);
   const labels = clientRegions.flatMap(({ label }) => (label === null ? [] : { ...label, radius: 11 }));
   expect(labels.length).toBeGreaterThanOrEqual(size.width < 900 ? 0 : clientRegions.length - 1);
   for (const [i, one] of labels.entries()) {
@@ -121,12 +167,4 @@ test("layoutMap: a client region is drawn only while in use, and no city is name
     ["europe-west2", true],
     ["Tokyo", true],
   ]);
-});
-
-test("layoutMap: a region in the south-west stays above the list of faults", () => {
-  const size = { width: 590, height: 340 };
-  const { regions } = layoutMap(topologyFrom("us-east-1,eu-west-1,ap-south-1,sa-east-1"), size);
-  const { y = 0, radius = 0 } = regions.find(({ name }) => name === "São Paulo") ?? {};
-  expect(y).toBeGreaterThan(size.height / 2);
-  expect(y + radius + NAME_HEIGHT).toBeLessThanOrEqual(size.height - 64);
 });

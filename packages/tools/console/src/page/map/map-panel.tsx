@@ -10,7 +10,7 @@ import type { Model } from "../model.ts";
 import { FlowCanvas } from "./flow-canvas.tsx";
 import { FlowCounts } from "./flow-counts.tsx";
 import { FLOW_STYLES, type FlowStyle, HIDDEN_AT_FIRST, hiddenKinds } from "./flow-kinds.ts";
-import { layoutMap, type MapLayout, type PlacedLink } from "./map-layout.ts";
+import { layoutMap, type MapLayout, mapHeightMin } from "./map-layout.ts";
 import { MapPaths } from "./map-paths.tsx";
 import { MapPlaces } from "./map-places.tsx";
 import "./map.css";
@@ -18,7 +18,7 @@ import { useMedia } from "../hooks/use-media.ts";
 import { useSize } from "../hooks/use-size.ts";
 import { ROLE_HINTS, ROLE_LABELS } from "../labels/place-labels.ts";
 import { DatacenterMark } from "./datacenter-mark.tsx";
-import { linkStateOf } from "./link-state.ts";
+import { type DrawnLink, drawnLinksOf } from "./drawn-links.ts";
 import { linkFaultAt } from "./place-faults.ts";
 import { PlaceTable } from "./place-table.tsx";
 
@@ -53,29 +53,27 @@ export function MapPanel({ model, topology, roundTripsMs, scene, openMenu, child
   const isStill = useMedia("(prefers-reduced-motion: reduce)");
   const inUse = useClientRegionsInUse(model, topology, scene);
   const layout = useMemo(() => layoutMap(topology, size ?? SIZE_FIRST, inUse), [topology, size, inUse.join()]);
+  const links = useMemo(
+    () => drawnLinksOf(layout, { topology, roundTripsMs, primaryRegion: scene.primaryRegion, links: scene.links }),
+    [layout, roundTripsMs, scene.primaryRegion, JSON.stringify(scene.links)],
+  );
   const seriesOf = useMemo(() => regionColors(topology), [topology]);
   const toggle = (flowStyle: FlowStyle): void =>
     setHidden(new Set(hidden.has(flowStyle) ? [...hidden].filter((one) => one !== flowStyle) : [...hidden, flowStyle]));
   return (
     <section class="map" aria-label="Map of the cluster">
-      <div class="map-frame" ref={frame}>
+      <div class="map-frame" ref={frame} style={{ "--height-min": `${mapHeightMin(topology, layout.width)}px` }}>
         {size === null ? null : (
           <>
-            <MapBackground layout={layout} topology={topology} scene={scene} seriesOf={seriesOf} />
+            <MapLand layout={layout} />
+            <MapBackground layout={layout} links={links} scene={scene} seriesOf={seriesOf} />
             <MapPaths model={model} layout={layout} />
             {isStill ? (
-              <FlowCounts model={model} layout={layout} hidden={kinds} />
+              <FlowCounts model={model} layout={layout} links={links} hidden={kinds} />
             ) : (
               <FlowCanvas model={model} layout={layout} hidden={kinds} />
             )}
-            <MapPlaces
-              layout={layout}
-              topology={topology}
-              roundTripsMs={roundTripsMs}
-              scene={scene}
-              seriesOf={seriesOf}
-              openMenu={openMenu}
-            />
+            <MapPlaces layout={layout} links={links} scene={scene} seriesOf={seriesOf} openMenu={openMenu} />
           </>
         )}
       </div>
@@ -124,23 +122,30 @@ function useClientRegionsInUse(model: Model, { clientRegions }: Topology, scene:
   );
 }
 
+function MapLand({ layout: { width, height, view, regions } }: { readonly layout: MapLayout }) {
+  // A region without a geographic position has no display name other than its id.
+  const isInWorld = regions.some(({ region, name }) => name !== region);
+  return (
+    <svg class="map-land" viewBox={`0 0 ${width} ${height}`} aria-hidden="true">
+      <g transform={`translate(${view.x} ${view.y}) scale(${view.scale})`}>{isInWorld ? <Land /> : null}</g>
+    </svg>
+  );
+}
+
 interface MapGroundProps {
   readonly layout: MapLayout;
-  readonly topology: Topology;
+  readonly links: readonly DrawnLink[];
   readonly scene: Scene;
   readonly seriesOf: (region: string) => string;
 }
 
-/** The static layer of the map: land, links and a circle for each region. */
-function MapBackground({ layout, topology, scene, seriesOf }: MapGroundProps) {
-  const { width, height, view, regions } = layout;
-  // A region without a geographic position has no display name other than its id.
-  const isInWorld = regions.some(({ region, name }) => name !== region);
+/** The static layer of the map: links and a circle for each region. */
+function MapBackground({ layout, links, scene, seriesOf }: MapGroundProps) {
+  const { width, height, regions } = layout;
   return (
     <svg class="map-ground" viewBox={`0 0 ${width} ${height}`} aria-hidden="true">
-      <g transform={`translate(${view.x} ${view.y}) scale(${view.scale})`}>{isInWorld ? <Land /> : null}</g>
-      {layout.links.map((link) => (
-        <Line key={`${link.a.region} ${link.b.region}`} link={link} topology={topology} scene={scene} />
+      {links.map((link) => (
+        <Line key={`${link.a.region} ${link.b.region}`} link={link} />
       ))}
       {regions.map(({ region, x, y, radius, marker }) => (
         <g key={region} class={seriesOf(region)}>
@@ -166,17 +171,8 @@ function MapBackground({ layout, topology, scene, seriesOf }: MapGroundProps) {
   );
 }
 
-interface LineProps {
-  readonly link: PlacedLink;
-  readonly topology: Topology;
-  readonly scene: Scene;
-}
-
-function Line({ link, topology, scene }: LineProps) {
-  const { cut, rttMs, lossPercent, bytesPerSecond, isPartly } = linkStateOf(scene.links, topology, {
-    a: link.a.region,
-    b: link.b.region,
-  });
+function Line({ link }: { readonly link: DrawnLink }) {
+  const { cut, rttMs, lossPercent, bytesPerSecond, isPartly } = link.state;
   const classes = [
     "map-link",
     cut === "no" ? "" : "map-cut",

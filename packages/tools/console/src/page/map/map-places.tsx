@@ -1,35 +1,32 @@
 // Everything on the map that can be clicked: datacenters, names of regions, and the labels of links. Each opens its menu.
 
-import { formatRoughMs } from "@kvorum/base";
-import type { Topology } from "@kvorum/wan";
-import type { RoundTripsMs } from "../../protocol/round-trips.ts";
 import type { Scene } from "../../protocol/scene.ts";
 import type { Target } from "../faults/fault-menu.ts";
 import type { OpenMenu } from "../faults/open-menu.ts";
 import { behindOf, ROLE_LABELS, STATE_LABELS } from "../labels/place-labels.ts";
 import { DatacenterMark } from "./datacenter-mark.tsx";
-import { describeLinkState, linkStateOf } from "./link-state.ts";
-import type { MapLayout, PlacedLink } from "./map-layout.ts";
+import type { DrawnLink } from "./drawn-links.ts";
+import type { MapLayout } from "./map-layout.ts";
 import { describeConditions, linkFaultAt } from "./place-faults.ts";
 import type { ClientRegion, PlacedDatacenter, PlacedRegion } from "./placed-regions.ts";
 
 interface MapPlacesProps {
   readonly layout: MapLayout;
-  readonly topology: Topology;
-  readonly roundTripsMs: RoundTripsMs;
+  readonly links: readonly DrawnLink[];
   readonly scene: Scene;
   readonly seriesOf: (region: string) => string;
   readonly openMenu: OpenMenu;
 }
 
-export function MapPlaces({ layout, topology, roundTripsMs, scene, seriesOf, openMenu }: MapPlacesProps) {
+export function MapPlaces({ layout, links, scene, seriesOf, openMenu }: MapPlacesProps) {
   return (
-    <div class="map-places">
-      {layout.links.map((link) => {
-        const rttMs = roundTripsMs[link.a.region]?.[link.b.region] ?? null;
-        const key = `${link.a.region} ${link.b.region}`;
-        return <LinkButton key={key} link={link} rttMs={rttMs} topology={topology} scene={scene} openMenu={openMenu} />;
-      })}
+    <div
+      class="map-places"
+      style={{ "--mark": `${layout.dimensions.mark}px`, "--name": `${layout.dimensions.font}px` }}
+    >
+      {links.map((link) => (
+        <LinkButton key={`${link.a.region} ${link.b.region}`} link={link} openMenu={openMenu} />
+      ))}
       {layout.regions.map((region) => (
         <div key={region.region} class={seriesOf(region.region)}>
           {region.datacenters.map((placed) => (
@@ -132,34 +129,23 @@ function ClientRegionButton({ placed: { region, name, label }, scene, openMenu }
   );
 }
 
-interface LinkButtonProps {
-  readonly link: PlacedLink;
-  /** The topology's value; null if unknown. */
-  readonly rttMs: number | null;
-  readonly topology: Topology;
-  readonly scene: Scene;
-  readonly openMenu: OpenMenu;
-}
-
-function LinkButton({ link: { a, b, label }, rttMs, topology, scene, openMenu }: LinkButtonProps) {
-  const faults = describeLinkState(linkStateOf(scene.links, topology, { a: a.region, b: b.region }), { a, b });
-  const description = faults === "" ? (rttMs === null ? "link" : formatRoughMs(rttMs)) : faults;
-  const stateClass =
-    faults !== ""
-      ? " map-changed"
-      : a.region === scene.primaryRegion || b.region === scene.primaryRegion
-        ? ""
-        : " map-idle";
+/** The label of a link. If it does not fit, the table of places has the link's menu. */
+function LinkButton({ link, openMenu }: { readonly link: DrawnLink; readonly openMenu: OpenMenu }) {
+  const { a, b, kind, text, label } = link;
+  if (label === null) {
+    return null;
+  }
   return (
     <button
       type="button"
-      class={`map-middle${stateClass}`}
+      class={`map-middle map-${kind}${label.isDot ? " map-dot" : ""}`}
       style={{ left: `${label.x}px`, top: `${label.y}px` }}
-      aria-label={`Link ${a.name} – ${b.name}: ${faults === "" ? `round trip ${description}` : description}`}
+      aria-label={`Link ${a.name} – ${b.name}: ${kind === "faulty" ? text : `round trip ${text}`}`}
+      title={`${a.name} – ${b.name}`}
       aria-haspopup="dialog"
       onClick={({ currentTarget }) => openMenu({ kind: "link", a: a.region, b: b.region }, currentTarget)}
     >
-      <span>{description}</span>
+      <span>{text}</span>
     </button>
   );
 }

@@ -30,10 +30,6 @@ const RADIUS = 4;
 /** High enough for a finger or an unsteady hand. */
 const NAME_HEIGHT = 24;
 const CHARACTER_WIDTH = 7;
-/** On a wide map, the lower left corner lists the active faults. */
-const CORNER: Box = { x: 170, y: 0, width: 340, height: 64 };
-/** A narrower map has no space for that list. */
-const WIDE_MAP_PX_MIN = 500;
 /** The maximum displacement from the ideal position, and its steps. */
 const RINGS = 56;
 const RING_PX = 2;
@@ -49,10 +45,8 @@ export function placeClientRegions(
   regions: readonly Pick<ClientRegion, "region" | "name" | "marker" | "isDrawn">[],
   { taken, size }: Surroundings,
 ): readonly ClientRegion[] {
-  const corner = findFaultCorner(size);
   const written = [
     ...taken,
-    ...(corner === undefined ? [] : [corner]),
     // The box of a name is higher than its text, which leaves space for a marker.
     ...regions.filter(({ isDrawn }) => isDrawn).map(({ marker }) => ({ ...marker, width: 4 * RADIUS, height: 1 })),
   ];
@@ -72,13 +66,8 @@ export function placeClientRegions(
   });
 }
 
-/** Where a wide map lists the active faults. */
-export function findFaultCorner({ width, height }: Size): Box | undefined {
-  return width < WIDE_MAP_PX_MIN ? undefined : { ...CORNER, y: height - CORNER.height / 2 };
-}
-
 /** Nearer ones first. */
-export function spotsAround(spot: Point): readonly Point[] {
+function spotsAround(spot: Point): readonly Point[] {
   const radii = Array.from({ length: RINGS }, (_, ring) => (ring + 1) * RING_PX);
   return radii.flatMap((radius) => ringAround(spot, { count: RING_SPOTS, radius }));
 }
