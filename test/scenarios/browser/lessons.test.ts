@@ -2,6 +2,7 @@
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type BuiltPlayground, servePlayground } from "./built-playground.ts";
+import { openSession } from "./recorded-session.ts";
 
 let built: BuiltPlayground;
 
@@ -17,11 +18,10 @@ interface Reader extends AsyncDisposable {
   advance(): Promise<void>;
 }
 
-/** Uses a phone viewport, accelerated time and reduced motion, to keep rendering cheap on a busy machine. */
-async function begin(lesson: string): Promise<Reader> {
-  const page = await built.browser.newPage({ reducedMotion: "reduce", viewport: { width: 390, height: 844 } });
-  await page.goto(built.server.url);
-  await page.getByLabel("Speed").selectOption("10");
+/** Uses a phone viewport and reduced motion, to keep rendering cheap on a busy machine. A lesson must cope with the top speed. */
+async function begin(lesson: string, topology = "deploy"): Promise<Reader> {
+  const page = await openSession(built, { topology, acts: [], atMs: 0, viewport: { width: 390, height: 844 } });
+  await page.getByLabel("Speed").selectOption("50");
   await page.getByRole("tab", { name: "Lessons" }).click();
   await page.getByRole("button", { name: lesson }).click();
   const next = page.getByRole("button", { name: "Continue" });
@@ -80,6 +80,15 @@ test("lesson, a stale read: the local replica is fast but stale, and the latest 
   await reader.advance();
   await reader.page.getByRole("button", { name: "Next: Read your own writes" }).waitFor();
   await untilInOrder(reader.page);
+});
+
+test("lesson, a stale read: the reader is in the farthest region, not in the last of the list", async () => {
+  await using reader = await begin("A stale read", "Frankfurt,Tokyo,Paris");
+  const [, crossedMs] = durationsIn(await reader.answer("Write blue in Frankfurt"));
+  expect(crossedMs).toBeGreaterThan(100);
+  expect(crossedMs).toBeLessThan(150);
+  await reader.advance();
+  expect(await reader.answer("blue")).toMatch(/As you predicted.*Tokyo answered blue.*stale read/s);
 });
 
 test("lesson, read your own writes: an eventual read misses the write, and a session read waits for it", async () => {

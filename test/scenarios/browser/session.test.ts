@@ -2,10 +2,10 @@
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RECORDING_MS_MAX } from "../../../packages/tools/console/src/playground/limits.ts";
-import { valueOfFragment } from "../../../packages/tools/console/src/playground/link.ts";
 import { type BuiltPlayground, servePlayground } from "./built-playground.ts";
 import { readFreshAfterHeal, readStaleInPause } from "./paused-region.ts";
-import { openSession, untilReplayed } from "./recorded-session.ts";
+import { momentInAddress, openSession, untilReplayed } from "./recorded-session.ts";
+import { overlapping } from "./rendered-page.ts";
 
 const PHONE = { width: 390, height: 844 };
 const WRITE = { kind: "set", client: "a", region: "us-east4", key: "greeting", value: "early" } as const;
@@ -31,10 +31,6 @@ function clickWrite(page: Page): Promise<void> {
 async function pause(page: Page): Promise<void> {
   await page.getByRole("button", { name: "❚❚ Pause" }).click();
   await page.getByRole("button", { name: "Play" }).waitFor();
-}
-
-function momentInAddress(page: Page): Promise<unknown> {
-  return valueOfFragment(new URL(page.url()).hash.slice(1)).catch(() => null);
 }
 
 /** Waits until the address holds the present moment, and then until it is replayed. @returns that moment */
@@ -93,6 +89,7 @@ test("session: a reload reaches the same moment, and Back undoes a Reset to othe
   await expect.poll(() => momentInAddress(page), { timeout: 30_000 }).toMatchObject({ atMs: expect.closeTo(atMs, 1) });
 
   await page.getByRole("button", { name: "A stale read" }).click();
+  expect(await page.getByLabel("Regions", { exact: true }).inputValue()).toBe("Virginia, Frankfurt, Singapore");
   await page.getByLabel("Regions", { exact: true }).fill("Ireland, Atlantis");
   await page.getByRole("button", { name: "Reset" }).click();
   await page.getByRole("status").getByText("Atlantis").waitFor();
@@ -104,8 +101,10 @@ test("session: a reload reaches the same moment, and Back undoes a Reset to othe
   await expect
     .poll(() => momentInAddress(page), { timeout: 30_000 })
     .toMatchObject({ topology: "Ireland, Mumbai", acts: [] });
+  expect(await page.locator(".shell-brand").textContent()).toBe("kvorum 2 regions");
   await page.goBack();
   await page.getByText("It missed hello").waitFor();
+  expect(await page.getByLabel("Regions", { exact: true }).inputValue()).toBe("Virginia, Frankfurt, Singapore");
 });
 
 test("session: a link of ten minutes shows its progress, and reaches its moment", { tags: ["full"] }, async () => {
@@ -168,4 +167,19 @@ test("layout: ten faults take no space from the charts, and cover no region", as
   expect(after?.height).toBeGreaterThan(0.8 * (before?.height ?? 0));
   const [map, faults] = await Promise.all([boxOf(page, ".map-frame"), boxOf(page, ".faults")]);
   expect(faults?.y).toBeGreaterThanOrEqual((map?.y ?? 0) + (map?.height ?? 0) - 1);
+});
+
+test.for([1_280, 390])("layout: on %i px, nothing overlaps on a map of twelve regions", async (width) => {
+  const topology =
+    "Virginia,Oregon,São Paulo,London,Paris,Frankfurt,Stockholm,Johannesburg,Mumbai,Singapore,Tokyo,Sydney";
+  const cut = { kind: "fault", action: { kind: "partition", a: "asia-south1", b: null, oneWay: false } } as const;
+  await using page = await openSession(built, {
+    topology,
+    acts: [[0, cut]],
+    atMs: 3_000,
+    viewport: { width, height: 800 },
+  });
+  await untilReplayed(page);
+  expect(await page.locator(".map-name").count()).toBe(12);
+  expect(await overlapping(page, ".map-name, .map-middle, .map-datacenter:first-child")).toEqual([]);
 });

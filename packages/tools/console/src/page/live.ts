@@ -10,13 +10,7 @@ import { LivePage } from "./shell/live-page.tsx";
 const url = new URL(location.href);
 
 // A restarted command prints the same URL with a new token, and a browser does not reload for a new fragment.
-addEventListener("hashchange", () => {
-  if (document.querySelector(":target") === null) {
-    location.reload();
-  } else {
-    history.replaceState(null, "", url); // a link within the page must not replace the token
-  }
-});
+addEventListener("hashchange", () => location.reload());
 
 const api = new ApiClient(url);
 // If the call fails, the Requests view retries it and shows the error.

@@ -2,6 +2,7 @@
 import { batch, computed, type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import type { Channel, Command } from "../protocol/channel.ts";
 import type { LostRange } from "../protocol/key-version.ts";
+import type { SavedLesson } from "../protocol/saved-lesson.ts";
 import type { Scene } from "../protocol/scene.ts";
 import type {
   ActionEnd,
@@ -46,6 +47,10 @@ export class Model {
   readonly events: ReadonlySignal<readonly Event[]>;
   /** A message for the user, shown until dismissed. */
   readonly notice: Signal<string | null> = signal(null);
+  /** The speed at which a paused playground resumes. */
+  readonly resumeSpeed: Signal<number> = signal(1);
+  /** Null: no lesson is open. */
+  readonly lesson: Signal<SavedLesson | null> = signal(null);
   /** What a link to the playground holds. */
   readonly recording: ReadonlySignal<readonly TimedAction[]> = computed(() => this.#recording.value);
   /** In execution order. */
@@ -118,6 +123,10 @@ export class Model {
           break;
         case "recording":
           this.#recording.value = one.acts;
+          break;
+        case "opened":
+          this.resumeSpeed.value = one.speed ?? this.resumeSpeed.peek();
+          this.lesson.value = one.lesson;
           break;
         case "time":
           this.#time.value = one.time;

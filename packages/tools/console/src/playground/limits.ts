@@ -22,5 +22,3 @@ export const IN_TRANSIT_MS = 250;
 export const FRAGMENT_CHARACTERS_MAX = 32_000;
 /** Decompressed size of a fragment, in bytes: a few hundred actions and a scenario. */
 export const MOMENT_BYTES_MAX = 256 * 1024;
-/** Interval between updates of the page's address, in ms of real time. Safari allows about three a second. */
-export const ADDRESS_EVERY_MS = 1_000;

@@ -25,6 +25,12 @@ test("link: opening it restores the same moment", async () => {
   expect(parseMoment(await valueOfFragment(fragment))).toEqual(MOMENT);
 });
 
+test("link: one of release 0.12.0 opens", async () => {
+  const fragment =
+    "moment=Xc1NSgNBFATgq0itX8LkD_Gh3sC1C3Hx0vMcmnS6h_4Rh6G3OUDOkJt4E08iMxJBt1VFfSNy6IML3QBGq70LAwhJtQXfEsTkBH4ZYVvwiiD5KYGb5W6uwCMO1rdgJM0gGGfVZzAEhKidDR6MkhYqKW9BOOjkGInT-l1cUTA-L1-n8709djcpmoePR9RKP-L6Kt41zX_xTYqbXsTkmfkteonZzhlB_vJ7sC_OEYLXZxnAORattb5endV6s13u6jc";
+  expect(parseMoment(await valueOfFragment(fragment))).toEqual(MOMENT);
+});
+
 test("link: names a preset, and embeds any other topology", async () => {
   const time = { atMs: 5, endMs: 9, speed: 1, isVirtual: true, traceHash: null };
   const world = { mode: "sim", topology: DEPLOY, roundTripsMs: {}, seed: 3 } as const;
@@ -61,6 +67,7 @@ test.each([
   ["no moment", [], /the link is invalid/],
   ["a recording without end", { ...MOMENT, atMs: RECORDING_MS_MAX + 1 }, /atMs/],
   ["an act that there is not", { ...MOMENT, acts: [{ id: 1, atMs: 0, act: { kind: "explode" } }] }, /acts\[0\]/],
+  ["a speed that there is not", { ...MOMENT, speed: 1_000 }, /speed/],
   ["a name that is none", { ...MOMENT, acts: [killing("<b>")] }, /<b>/],
 ])("link: one that holds %s is refused, and says why", (_what, value, description) => {
   expect(() => parseMoment(value)).toThrow(description);

@@ -7,10 +7,10 @@ import { FRAGMENT_CHARACTERS_MAX, MOMENT_BYTES_MAX } from "./limits.ts";
 
 const PREFIX = "moment=";
 
-/** The page's current state. @param acts all actions so far */
+/** The cluster's current state, or the target of a seek. @param acts all actions so far */
 export function momentOf(
   { preset, topology, seed, settings }: ClusterInstance,
-  { atMs }: TimeState,
+  { atMs, way }: TimeState,
   acts: readonly TimedAction[],
 ): Moment {
   return {
@@ -18,7 +18,7 @@ export function momentOf(
     seed: seed ?? 0,
     ...(settings === undefined ? {} : { settings }),
     acts,
-    atMs,
+    atMs: way?.toMs ?? atMs,
   };
 }
 

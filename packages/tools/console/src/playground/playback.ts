@@ -43,8 +43,7 @@ export class Playback {
 
   /** Opens the default cluster, with no actions, at real-time speed. */
   openOrdinary(): void {
-    this.send({ kind: "open", moment: { topology: "deploy", seed: 1, acts: [], atMs: 0 } });
-    this.send({ kind: "speed", speed: 1 });
+    this.send({ kind: "open", moment: { topology: "deploy", seed: 1, acts: [], atMs: 0, speed: 1, isPlaying: true } });
   }
 
   /** Reports a failed command. A page without a cluster yet gets the default one. */
@@ -118,9 +117,8 @@ export class Playback {
   async #act(act: UserAction): Promise<void> {
     const wanted = act.kind === "run" ? clusterOf(act.scenario) : null;
     if (wanted !== null) {
-      const speed = this.#speed;
-      await this.#open({ ...wanted, acts: [], atMs: 0 });
-      this.#speed = speed;
+      const playback = this.#speed > 0 ? { speed: this.#speed, isPlaying: true } : {};
+      await this.#open({ ...wanted, ...playback, acts: [], atMs: 0 });
     }
     await this.#here.act(act);
     this.#here.updates.add([{ kind: "recording", acts: this.#here.recording.acts }]);
@@ -153,12 +151,13 @@ export class Playback {
     await this.#jumpTo(atMs, { isRemembered });
   }
 
-  async #open({ topology, seed, settings, acts, atMs }: Moment): Promise<void> {
+  async #open({ topology, seed, settings, acts, atMs, speed, isPlaying, lesson }: Moment): Promise<void> {
     const inOrder = acts.map((done) => ({ ...done, atMs: momentAt(done.atMs) })).toSorted((a, b) => a.atMs - b.atMs);
     const endMs = Math.max(atMs, inOrder.at(-1)?.atMs ?? 0);
     const preset = typeof topology === "string" ? { preset: topology } : {};
     const resolved = topologyFrom(topology);
     this.#clustersOpened += 1;
+    this.#speed = isPlaying === true ? (speed ?? 1) : 0;
     const world = {
       mode: "sim",
       serial: this.#clustersOpened,
@@ -169,14 +168,14 @@ export class Playback {
       seed,
     } as const;
     // Shows the map while the cluster starts. The time of the previous cluster must not get into the address.
-    const time = { atMs: 0, endMs, way: { atMs: 0, toMs: atMs }, speed: 0, isVirtual: true, traceHash: null };
+    const time = { atMs: 0, endMs, way: { atMs: 0, toMs: atMs }, speed: this.#speed, isVirtual: true, traceHash: null };
     this.#options.onUpdates([
       { kind: "world", world },
       { kind: "recording", acts: inOrder },
+      { kind: "opened", speed: speed ?? null, lesson: lesson ?? null },
       { kind: "time", time },
     ]);
     await this.#begin({ world, acts: inOrder, endMs, cache: new UpdateCache() });
-    this.#speed = 0;
     await this.#jumpTo(atMs, { isRemembered: false });
   }
 

@@ -1,5 +1,6 @@
 // The page's connection to a cluster controller, which runs in a worker or in the console's server.
 import type { Topology, TopologyInput } from "@kvorum/wan";
+import type { SavedLesson } from "./saved-lesson.ts";
 import type { ClusterSettings, Update } from "./update.ts";
 import type { TimedAction, UserAction } from "./user-action.ts";
 
@@ -12,6 +13,11 @@ export interface Moment {
   readonly settings?: ClusterSettings;
   readonly acts: readonly TimedAction[];
   readonly atMs: number;
+  /** Cluster time per real time, now or when playback resumes. Absent: the page's. */
+  readonly speed?: number;
+  /** Absent: paused. */
+  readonly isPlaying?: boolean;
+  readonly lesson?: SavedLesson;
 }
 
 export type Command =

@@ -11,3 +11,11 @@ export function roundTripsMsOf(topology: Topology): RoundTripsMs {
     regions.map((a) => [a, Object.fromEntries(regions.map((b) => [b, findRttMs(a, b) ?? null]))]),
   );
 }
+
+/** The other regions with datacenters, the nearest first. */
+export function regionsByDistance(roundTripsMs: RoundTripsMs, from: string): readonly string[] {
+  return Object.entries(roundTripsMs[from] ?? {})
+    .filter(([region]) => region !== from)
+    .toSorted(([, aMs], [, bMs]) => (aMs ?? 0) - (bMs ?? 0))
+    .map(([region]) => region);
+}

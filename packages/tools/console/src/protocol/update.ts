@@ -5,6 +5,7 @@ import type { FlowKind } from "@kvorum/measurements";
 import type { Topology } from "@kvorum/wan";
 import type { KeyVersion } from "./key-version.ts";
 import type { RoundTripsMs } from "./round-trips.ts";
+import type { SavedLesson } from "./saved-lesson.ts";
 import type { Scene } from "./scene.ts";
 import type { TimedAction } from "./user-action.ts";
 
@@ -179,6 +180,8 @@ export type Update =
   | { readonly kind: "disconnected"; readonly connection: Exclude<Connection, "connected"> }
   /** The playground's actions for a link, including those after the present time of a rewind. */
   | { readonly kind: "recording"; readonly acts: readonly TimedAction[] }
+  /** The page's own state in the moment that the playground has opened. */
+  | { readonly kind: "opened"; readonly speed: number | null; readonly lesson: SavedLesson | null }
   | { readonly kind: "time"; readonly time: TimeState }
   | { readonly kind: "scene"; readonly scene: Scene }
   | { readonly kind: "sample"; readonly sample: Sample }

@@ -28,9 +28,8 @@ export function found<T>(check: () => T | null, signal: AbortSignal): Promise<T>
 /** Sends the action and resolves with its id. Other pages may act concurrently, so the record is matched by content. */
 export function begin(model: Model, act: UserAction, signal: AbortSignal): Promise<number> {
   const before = new Set(model.records.peek().map(({ id }) => id));
-  const wanted = sameText(act);
   const noted = found(
-    () => model.records.value.find((record) => !before.has(record.id) && sameText(record.act) === wanted) ?? null,
+    () => model.records.value.find((record) => !before.has(record.id) && isSameAction(record.act, act)) ?? null,
     signal,
   );
   model.act(act);
@@ -40,6 +39,10 @@ export function begin(model: Model, act: UserAction, signal: AbortSignal): Promi
 /** Null if the action never ran, or time was rewound to before it. */
 export function findRecord(model: Model, id: number): ActionRecord | null {
   return model.records.value.find((record) => record.id === id) ?? null;
+}
+
+export function isSameAction(a: UserAction, b: UserAction): boolean {
+  return sameText(a) === sameText(b);
 }
 
 /** A canonical form for comparison: serialization may reorder an action's fields. */

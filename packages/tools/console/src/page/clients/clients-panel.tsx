@@ -1,7 +1,9 @@
 // Two clients side by side: one writes here, the other reads there.
-import { clientRegionsOf, type Topology } from "@kvorum/wan";
+import { clientRegionsOf } from "@kvorum/wan";
 import { type Signal, useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
+import { regionsByDistance } from "../../protocol/round-trips.ts";
+import type { ClusterInstance } from "../../protocol/update.ts";
 import type { ClientName, Reader } from "../../protocol/user-action.ts";
 import type { ActionRecord, Model } from "../model.ts";
 import { PausedNote } from "../timeline/paused-note.tsx";
@@ -28,7 +30,7 @@ export function ClientsPanel({ model }: { readonly model: Model }) {
   const { history } = model;
   const primaryRegion = model.scene.value?.primaryRegion ?? world.topology.primaryRegion;
   const regionOf = (choice: ClientChoice): string =>
-    regionFor(choice, { topology: world.topology, primaryRegion, last: lastOperationOf(history.records, choice.name) });
+    regionFor(choice, { world, primaryRegion, last: lastOperationOf(history.records, choice.name) });
   const readerOf = (choice: ClientChoice): Reader => ({
     client: choice.name,
     region: regionOf(choice),
@@ -119,17 +121,17 @@ function KeyField({ typedKey, value, onEnter }: KeyFieldProps) {
 }
 
 interface Surroundings {
-  readonly topology: Topology;
+  readonly world: ClusterInstance;
   readonly primaryRegion: string;
   readonly last: ActionRecord | null;
 }
 
 /** Unless the user has chosen, a client stays where it last called. At first a is in the primary region, and b far away. */
-function regionFor({ name, region }: ClientChoice, { topology, primaryRegion, last }: Surroundings): string {
-  const regions = clientRegionsOf(topology);
+function regionFor({ name, region }: ClientChoice, { world, primaryRegion, last }: Surroundings): string {
+  const regions = clientRegionsOf(world.topology);
   const wanted = region.value ?? (last !== null && "region" in last.act ? last.act.region : null);
-  const far = topology.regions.findLast((one) => one.region !== primaryRegion && one.datacenters.length > 0);
-  return regions.find((one) => one === wanted) ?? (name === "a" ? primaryRegion : (far?.region ?? primaryRegion));
+  const far = regionsByDistance(world.roundTripsMs, primaryRegion).at(-1);
+  return regions.find((one) => one === wanted) ?? (name === "a" ? primaryRegion : (far ?? primaryRegion));
 }
 
 function proposeValue(records: readonly ActionRecord[]): string {

@@ -1,7 +1,7 @@
 // Lesson: what a partitioned region can still serve.
 import { formatRoughMs } from "@kvorum/base";
 import type { Lesson, Step } from "./lesson.ts";
-import { inject, read, until, untilEverywhere, write } from "./moves.ts";
+import { inject, read, until, untilEverywhere, untilTraced, write } from "./moves.ts";
 import type { Observations } from "./observations.ts";
 
 const KEY = "lesson-price";
@@ -11,6 +11,7 @@ export const CUT_CABLE: Lesson = {
   title: "A cut ocean cable",
   about: "A region is cut off from the others. Which clients notice?",
   risk: "It cuts one region off from the others for a while.",
+  needsSecondRegion: true,
   steps: [cut, ask, insist, healed],
   closing: ({ cast: { home, far } }) => [
     `${home.name} never waits for ${far.name}, so it never notices that ${far.name} is gone.`,
@@ -131,18 +132,23 @@ function healed({ cast: { far } }: Observations): Step {
     },
     moves: [
       inject("heal", "The cable is repaired", { kind: "heal", a: null, b: null }),
-      until("caught up", `${far.name} asks for what it missed`, (seen) => seen.valueIn(seen.cast.far) === "20", 20_000),
+      until(`${far.name} asks for what it missed`, (seen) => seen.valueIn(far) === "20", 20_000),
+      untilTraced("after"),
     ],
     narration: (seen) => {
-      const waitedMs = seen.reachedAfterMs("caught up", "heal");
-      return waitedMs === null
+      const replicatedAtMs = seen.replicatedAtMs("after");
+      const waited =
+        replicatedAtMs === null
+          ? ""
+          : `After *${formatRoughMs(Math.max(0, replicatedAtMs - seen.record("heal").atMs))}*. `;
+      return seen.valueIn(far) !== "20"
         ? {
             correctChoice: null,
             description: [`Not within ${formatRoughMs(20_000)}. Another fault blocks replication.`],
           }
         : {
             correctChoice: 0,
-            description: [`After *${formatRoughMs(waitedMs)}*. It fetched everything that it had missed, in order.`],
+            description: [`${waited}It fetched everything that it had missed, in order.`],
           };
     },
   };

@@ -1,5 +1,7 @@
 // Picks the primary, a near and a far region of the current cluster for a lesson.
-import { placeOf, type Topology } from "@kvorum/wan";
+import { regionsByDistance } from "../../protocol/round-trips.ts";
+import type { ClusterInstance } from "../../protocol/update.ts";
+import { distinctNameOf } from "../labels/place-labels.ts";
 
 export interface LessonRegion {
   readonly region: string;
@@ -10,21 +12,13 @@ export interface LessonRegion {
 export interface LessonRegions {
   /** The primary region: it takes all writes. */
   readonly home: LessonRegion;
-  /** Two other regions with replicas; the same one if there is no third. */
+  /** The nearest and the farthest other region with replicas, by round-trip time; `home` if there is none. */
   readonly near: LessonRegion;
   readonly far: LessonRegion;
 }
 
-/** Null: lessons need a second region. */
-export function lessonRegionsOf({ regions }: Pick<Topology, "regions">, primaryRegion: string): LessonRegions | null {
-  const others = regions.filter(({ region, datacenters }) => region !== primaryRegion && datacenters.length > 0);
-  const near = others.at(0);
-  const far = others.at(-1);
-  return near === undefined || far === undefined
-    ? null
-    : { home: named(primaryRegion), near: named(near.region), far: named(far.region) };
-}
-
-function named(region: string): LessonRegion {
-  return { region, name: placeOf(region) };
+export function lessonRegionsOf({ topology, roundTripsMs }: ClusterInstance, home: string): LessonRegions {
+  const others = regionsByDistance(roundTripsMs, home);
+  const named = (region: string): LessonRegion => ({ region, name: distinctNameOf(topology, region) });
+  return { home: named(home), near: named(others.at(0) ?? home), far: named(others.at(-1) ?? home) };
 }

@@ -1,4 +1,7 @@
+import { mustExist } from "@kvorum/base";
 import { expect, test } from "vitest";
+import { momentOf } from "../../playground/link.ts";
+import { parseMoment } from "../../playground/parse-moment.ts";
 import { found } from "../clients/await-action.ts";
 import { Model } from "../model.ts";
 import { LESSONS } from "./all-lessons.ts";
@@ -7,9 +10,20 @@ import { LessonRunner, type Stage } from "./lesson-runner.ts";
 import { LOST_REGION } from "./lost-region.ts";
 import { OWN_WRITES } from "./own-writes.ts";
 import { STALE_READ } from "./stale-read.ts";
+import { openPlayback } from "./testing/open-playback.ts";
 import { openTestChannel } from "./testing/test-channel.ts";
+import { THREE_VOTERS } from "./three-voters.ts";
 
-const TIMEOUT_MS = 20_000;
+const TIMEOUT_MS = 60_000;
+/** The correct choice of each step. */
+const ANSWERS = [
+  ["A stale read", "over", null, 1, 1],
+  ["Read your own writes", "over", null, 1, 1],
+  ["Why three voters", "over", 1, 1, null],
+  ["A cut ocean cable", "over", 2, 1, 1, 0],
+  ["A lost region, and what it cost", "over", 0, 2, 1],
+  ["A queue through a failover", "over", null, 2, 1],
+];
 
 type StageOf<K extends Stage["kind"]> = Extract<Stage, { kind: K }>;
 
@@ -40,22 +54,76 @@ async function playThrough(
   return { came, end: stage };
 }
 
-test("lessons: a default cluster behaves as each lesson says", async () => {
-  await using channel = await openTestChannel("deploy");
-  const model = new Model(channel);
+async function playAll(model: Model): Promise<readonly unknown[]> {
   const answers = [];
   for (const lesson of LESSONS) {
     const { came, end } = await playThrough(new LessonRunner(lesson, model));
     answers.push([lesson.title, end.kind, ...came]);
   }
-  expect(answers).toEqual([
-    ["A stale read", "over", null, 1, 1],
-    ["Read your own writes", "over", null, 1, 1],
-    ["Why three voters", "over", 1, 1, null],
-    ["A cut ocean cable", "over", 2, 1, 1, 0],
-    ["A lost region, and what it cost", "over", 0, 2, 1],
-    ["A queue through a failover", "over", null, 2, 1],
-  ]);
+  return answers;
+}
+
+test("lessons: a default cluster behaves as each lesson says", async () => {
+  await using channel = await openTestChannel("deploy");
+  expect(await playAll(new Model(channel))).toEqual(ANSWERS);
+});
+
+test.for(["Frankfurt,Tokyo,Paris", "Frankfurt,Paris"])(
+  "lessons: each behaves as it says on %s at 50×",
+  async (topology) => {
+    await using playback = await openPlayback({ topology, speed: 50, isPlaying: true });
+    expect(await playAll(playback.model)).toEqual(ANSWERS);
+  },
+);
+
+test("lesson: the time of replication does not depend on the speed, even if it is raised within the step", async () => {
+  const timesMs = [];
+  for (const speed of [1, 50]) {
+    await using playback = await openPlayback({ topology: "deploy", speed, isPlaying: true });
+    const play = new LessonRunner(STALE_READ, playback.model);
+    const question = await readersTurn(play, null);
+    play.answer(null);
+    await found(() => (play.stage.value.kind === "acting" ? true : null), AbortSignal.timeout(TIMEOUT_MS));
+    playback.model.send({ kind: "speed", speed });
+    timesMs.push(Number(/\*(\d+) ms\* later/.exec(JSON.stringify(await readersTurn(play, question)))?.[1]));
+  }
+  // Half of the round trip from Virginia to Singapore, and the way to the second replica there.
+  expect(timesMs).toEqual([expect.closeTo(115, -1.5), expect.closeTo(115, -1.5)]);
+});
+
+test.for(LESSONS)("lesson: $title continues from a link to any of its stages", async (lesson) => {
+  const came = [];
+  let playback = await openPlayback({ topology: "deploy", speed: 1, isPlaying: true });
+  let play = new LessonRunner(lesson, playback.model);
+  /** Replaces the playground by one that is opened from its link. */
+  const reload = async (): Promise<void> => {
+    const { world, time, recording, lesson: saved } = playback.model;
+    const now = mustExist(time.value ?? undefined, "the time");
+    const moment = momentOf(mustExist(world.value ?? undefined, "the cluster"), now, recording.value);
+    const link = { ...moment, speed: now.speed || 1, isPlaying: now.speed > 0, lesson: saved.value };
+    await playback[Symbol.asyncDispose]();
+    playback = await openPlayback(parseMoment(JSON.parse(JSON.stringify(link))));
+    play = new LessonRunner(lesson, playback.model, { saved: playback.model.lesson.value?.progress ?? null });
+  };
+  const textOf = (stage: Stage): string => JSON.stringify(stage);
+  let stage = await readersTurn(play, null);
+  while (stage.kind === "asking" || stage.kind === "explanation") {
+    await reload();
+    const resumed = await readersTurn(play, null);
+    expect(textOf(resumed)).toBe(textOf(stage));
+    const actions = Object.keys(playback.model.lesson.value?.progress?.actionIds ?? {}).length;
+    play.answer(0);
+    if (stage.kind === "explanation") {
+      came.push(stage.explanation.correctChoice);
+    } else {
+      const hasActed = () => Object.keys(playback.model.lesson.value?.progress?.actionIds ?? {}).length > actions;
+      await found(() => hasActed() || null, AbortSignal.timeout(TIMEOUT_MS));
+      await reload();
+    }
+    stage = await readersTurn(play, resumed);
+  }
+  await playback[Symbol.asyncDispose]();
+  expect(ANSWERS).toContainEqual([lesson.title, stage.kind, ...came]);
 });
 
 test.for([5_000, 14_000])("lesson: a read misses its own write after a pause of %i ms", async (pauseMs) => {
@@ -120,5 +188,11 @@ test("lesson: after a rewind it reports the rewind instead of explaining undone 
 test("lesson: cannot run on a single-region cluster, and says why", async () => {
   await using channel = await openTestChannel("local");
   const { end } = await playThrough(new LessonRunner(STALE_READ, new Model(channel)));
-  expect(end).toMatchObject({ kind: "stuck", why: expect.stringContaining("in 2 regions") });
+  expect(end).toMatchObject({ kind: "stuck", why: expect.stringContaining("Add one under Regions") });
+});
+
+test("lesson: three voters need no second region", async () => {
+  await using playback = await openPlayback({ topology: "Tokyo" });
+  const { came, end } = await playThrough(new LessonRunner(THREE_VOTERS, playback.model));
+  expect(ANSWERS).toContainEqual([THREE_VOTERS.title, end.kind, ...came]);
 });

@@ -1,11 +1,14 @@
 // Runs a lesson on the page's cluster, real or emulated.
-import { effect, type ReadonlySignal, signal } from "@preact/signals";
+import { mustExist } from "@kvorum/base";
+import { computed, effect, type ReadonlySignal, signal } from "@preact/signals";
+import type { LessonAnswer, LessonProgress, StepStart } from "../../protocol/saved-lesson.ts";
 import type { Scene } from "../../protocol/scene.ts";
-import { begin, findRecord, found } from "../clients/await-action.ts";
+import { begin, findRecord, found, isSameAction } from "../clients/await-action.ts";
 import type { Model } from "../model.ts";
 import { healCluster, isHealthy, restorePrimary } from "./heal-cluster.ts";
-import type { Explanation, Lesson, Move, Step } from "./lesson.ts";
+import type { Explanation, Lesson, Step } from "./lesson.ts";
 import { lessonRegionsOf } from "./lesson-regions.ts";
+import type { ActMove } from "./moves.ts";
 import { Observations, StuckError, TIME_REWOUND } from "./observations.ts";
 
 /** A cluster recovers from any faults within seconds. */
@@ -14,7 +17,7 @@ const HEALING_MS_MAX = 30_000;
 const SLOW_MOTION_MS_MAX = 300;
 
 export type Stage =
-  /** The cluster is being healed. */
+  /** The cluster is being healed, or replayed up to the moment of a link. */
   | { readonly kind: "preparing" }
   | { readonly kind: "asking"; readonly step: Step }
   | { readonly kind: "acting"; readonly step: Step; readonly chosen: number | null; readonly description: string }
@@ -27,31 +30,44 @@ export type Stage =
   | { readonly kind: "over"; readonly description: readonly string[] }
   | { readonly kind: "stuck"; readonly why: string };
 
+export interface LessonRunnerOptions {
+  /** The lesson begins when it resolves. */
+  readonly inOrder?: Promise<void>;
+  /** From a link: the lesson continues there. */
+  readonly saved?: LessonProgress | null;
+}
+
 export class LessonRunner {
   readonly lesson: Lesson;
   /** The zero-based index of the current step. */
-  readonly position: ReadonlySignal<number>;
+  readonly position: ReadonlySignal<number> = computed(() => this.#saved.value?.position ?? 0);
   readonly stage: ReadonlySignal<Stage>;
-  readonly #position = signal(0);
+  /** Null while the cluster is being healed. */
+  readonly #saved = signal<LessonProgress | null>(null);
+  readonly #progress = computed(() =>
+    mustExist(this.#saved.value ?? undefined, "the progress of a lesson that has begun"),
+  );
   readonly #stage = signal<Stage>({ kind: "preparing" });
   /** The user's answer to the current stage. */
-  readonly #answer = signal<{ readonly chosen: number | null } | null>(null);
+  readonly #answer = signal<LessonAnswer | null>(null);
   readonly #model: Model;
   readonly #left = new AbortController();
-  /** The playback speed when the lesson began. */
+  /** The playback speed to restore at the end. */
+  readonly #userSpeed: number;
+  /** At most real time: at a higher speed, a step's next action could come too late, and the playground's time runs out. */
   readonly #speed: number;
-  /** The primary region when the lesson began; null before that. */
-  #home: string | null = null;
   /** The cluster time at the end of the last step. */
   #reportedAtMs = 0;
 
-  /** @param inOrder the lesson begins when it resolves */
-  constructor(lesson: Lesson, model: Model, inOrder: Promise<void> = Promise.resolve()) {
+  constructor(lesson: Lesson, model: Model, { inOrder, saved = null }: LessonRunnerOptions = {}) {
     this.lesson = lesson;
     this.#model = model;
-    this.position = this.#position;
     this.stage = this.#stage;
-    this.#speed = model.time.peek()?.speed || 1;
+    // The speed in a link may be that of a step.
+    this.#userSpeed = saved === null ? model.time.peek()?.speed || model.resumeSpeed.peek() : 1;
+    this.#speed = Math.min(1, this.#userSpeed);
+    this.#save(saved);
+    this.#endWithCluster();
     void this.#play(inOrder);
   }
 
@@ -60,35 +76,40 @@ export class LessonRunner {
     this.#answer.value = { chosen };
   }
 
-  /** Ends the lesson without an action, since its cluster has been replaced. */
-  abandon(): void {
-    this.#left.abort();
-  }
-
   /** Allowed at any time. Resolves when all faults are healed. */
   async leave(): Promise<void> {
     this.#left.abort();
-    this.#runTime();
-    healCluster(this.#model);
+    this.#model.lesson.value = null;
+    this.#release();
     this.#model.act({ kind: "watch", key: null });
-    if (this.#home !== null) {
-      await restorePrimary(this.#model, this.#home);
+    const home = this.#saved.peek()?.home;
+    if (home !== undefined) {
+      await restorePrimary(this.#model, home);
     }
   }
 
-  async #play(inOrder: Promise<void>): Promise<void> {
+  /** A lesson names the regions and actions of one cluster. */
+  #endWithCluster(): void {
+    const serial = this.#model.world.peek()?.serial;
+    const unsubscribe = this.#model.world.subscribe((world) => {
+      if (world?.serial !== serial) {
+        this.#left.abort();
+      }
+    });
+    this.#left.signal.addEventListener("abort", unsubscribe);
+  }
+
+  async #play(inOrder: Promise<void> | undefined): Promise<void> {
     try {
       await inOrder;
       const seen = await this.#prepare();
-      for (const [position, stepOf] of this.lesson.steps.entries()) {
-        const step = stepOf(seen);
-        this.#position.value = position;
-        const { chosen } = await this.#show({ kind: "asking", step });
-        await this.#act(step, chosen, seen);
-        await this.#show({ kind: "explanation", step, chosen, explanation: step.narration(seen) });
+      for (const stepOf of this.lesson.steps.slice(this.position.peek())) {
+        await this.#playStep(stepOf(seen, this.#progress.peek().start), seen);
+        this.#update({ position: this.position.peek() + 1, start: this.#stepStart, answer: null, movesDone: 0 });
+        if (this.position.peek() === this.lesson.steps.length) {
+          this.#release();
+        }
       }
-      this.#runTime();
-      healCluster(this.#model);
       this.#stage.value = { kind: "over", description: this.lesson.closing(seen) };
     } catch (error) {
       if (error instanceof StuckError) {
@@ -100,65 +121,78 @@ export class LessonRunner {
   }
 
   async #prepare(): Promise<Observations> {
+    const findReplayed = () => (this.#model.time.value?.way === undefined ? this.#model.world.value : null);
+    const world = await found(findReplayed, this.#left.signal);
+    if (this.lesson.needsSecondRegion && world.topology.regions.length < 2) {
+      const remedy = world.mode === "sim" ? "Add one under Regions, and press Reset" : "Open it in the playground";
+      throw new StuckError(`This lesson needs a second region, and this cluster has only one. ${remedy}.`);
+    }
+    if (this.#saved.peek() === null) {
+      await this.#begin();
+    }
+    return new Observations(this.#model, lessonRegionsOf(world, this.#progress.peek().home), this.#progress);
+  }
+
+  async #begin(): Promise<void> {
     if (this.#model.records.peek().some(({ act, ended }) => act.kind === "run" && ended === null)) {
       throw new StuckError("A scenario is running. Stop it or wait for it to end, then restart the lesson.");
     }
-    this.#runTime();
+    this.#runTime(this.#speed);
     healCluster(this.#model);
     this.#model.act({ kind: "watch", key: this.lesson.key });
     // The scene at hand may be from before a failover that has just ended.
     const earlier = this.#model.scene.peek();
     await this.#until((scene) => scene !== earlier && isHealthy(scene), HEALING_MS_MAX);
-    const world = this.#model.world.peek();
-    const scene = this.#model.scene.peek();
-    const cast = world === null || scene === null ? null : lessonRegionsOf(world.topology, scene.primaryRegion);
-    const { regionsMin = 2 } = this.lesson;
-    const regions = new Set(scene?.datacenters.map(({ region }) => region)).size;
-    if (cast === null || regions < regionsMin) {
-      throw new StuckError(
-        `This lesson needs replicas in ${regionsMin} regions, and this cluster has them in ${regions}.`,
-      );
+    const { primaryRegion: home, atMs: sinceMs } = await found(() => this.#model.scene.value, this.#left.signal);
+    this.#save({ home, sinceMs, actionIds: {}, position: 0, start: this.#stepStart, answer: null, movesDone: 0 });
+  }
+
+  /** Skips what had been done when the lesson was saved, and then leaves the playback as the link has it. */
+  async #playStep(step: Step, seen: Observations): Promise<void> {
+    let { answer } = this.#progress.peek();
+    if (answer === null) {
+      answer = await this.#show({ kind: "asking", step });
+      await this.#returnToRecording(seen);
+      this.#update({ answer });
+      this.#runTime(step.speed ?? this.#speed);
     }
-    this.#home = cast.home.region;
-    return new Observations(this.#model, cast);
+    if (this.#progress.peek().movesDone < step.moves.length) {
+      await this.#act(step, answer.chosen, seen);
+    }
+    this.#reportedAtMs = seen.nowMs;
+    await this.#show({ kind: "explanation", step, chosen: answer.chosen, explanation: step.narration(seen) });
   }
 
   /** @returns the user's answer */
-  async #show(stage: Stage): Promise<{ readonly chosen: number | null }> {
+  async #show(stage: Stage): Promise<LessonAnswer> {
     this.#answer.value = null;
     this.#stage.value = stage;
     return await found(() => this.#answer.value, this.#left.signal);
   }
 
   async #act(step: Step, chosen: number | null, seen: Observations): Promise<void> {
-    const { moves, speed, isStopped = false } = step;
-    await this.#returnToRecording(seen);
-    this.#runTime(speed);
     const endHaste = this.#endSlowMotionInTime();
     try {
-      for (const move of moves) {
+      for (const move of step.moves.slice(this.#progress.peek().movesDone)) {
         this.#stage.value = { kind: "acting", step, chosen, description: move.description };
-        await this.#move(move, seen);
+        await (move.kind === "until" ? this.#until(() => move.isSo(seen), move.withinMs) : this.#perform(move, seen));
+        this.#update({ movesDone: this.#progress.peek().movesDone + 1 });
       }
     } finally {
       endHaste();
     }
-    this.#runTime(isStopped ? 0 : this.#speed);
-    this.#reportedAtMs = seen.nowMs;
+    this.#runTime(step.isStopped === true ? 0 : this.#speed);
   }
 
-  /**
-   * Ends slow motion once the step has only been waiting. The lesson then runs no faster than real time, since at a higher speed the
-   * step's next action could come too late.
-   */
+  /** Ends slow motion once the step has only been waiting. */
   #endSlowMotionInTime(): () => void {
     let slowSinceMs: number | null = null;
     return effect(() => {
       const time = this.#model.time.value;
-      if (time !== null && time.speed > 0 && time.speed < 1) {
+      if (time !== null && time.speed > 0 && time.speed < this.#speed) {
         slowSinceMs ??= time.atMs;
         if (time.atMs - slowSinceMs > SLOW_MOTION_MS_MAX) {
-          this.#runTime(Math.min(1, this.#speed));
+          this.#runTime(this.#speed);
         }
       }
     });
@@ -177,40 +211,65 @@ export class LessonRunner {
     }
   }
 
-  async #move(move: Move, seen: Observations): Promise<void> {
-    if (move.kind === "until") {
-      seen.noteWait(move.name, await this.#until(() => move.isSo(seen), move.withinMs));
-      return;
-    }
-    const { signal } = this.#left;
-    const id = await begin(this.#model, move.act, signal);
-    seen.noteRecord(move.name, id);
+  async #perform(move: ActMove, seen: Observations): Promise<void> {
+    const id = seen.findId(move.name) ?? (await this.#start(move, seen));
+    this.#update({ actionIds: { ...this.#progress.peek().actionIds, [move.name]: id } });
     if (move.isAwaited ?? true) {
       const end = await found(() => {
         const record = findRecord(this.#model, id);
         return record === null ? "forgotten" : record.ended;
-      }, signal);
+      }, this.#left.signal);
       if (end === "forgotten") {
         throw new StuckError(TIME_REWOUND);
       }
     }
   }
 
-  /** @returns whether the condition became true within `withinMs` of cluster time */
-  async #until(isSo: (scene: Scene) => boolean, withinMs: number): Promise<boolean> {
+  /** @returns the id of the move's action */
+  async #start({ act, startedBy }: ActMove, seen: Observations): Promise<number> {
+    // A write that fails starts no read.
+    if (startedBy === undefined || seen.outcome(startedBy, "written") === null) {
+      return await begin(this.#model, act, this.#left.signal);
+    }
+    const writeId = seen.record(startedBy).id;
+    const findRead = () => this.#model.records.value.find((one) => one.id > writeId && isSameAction(one.act, act));
+    return await found(() => findRead()?.id ?? null, this.#left.signal);
+  }
+
+  /** Waits for the condition, for at most `withinMs` of cluster time. */
+  async #until(isSo: (scene: Scene) => boolean, withinMs: number): Promise<void> {
     const { time, scene } = this.#model;
     const fromMs = time.peek()?.atMs ?? 0;
-    return await found(() => {
-      const now = scene.value;
+    await found(() => {
       const isOver = (time.value?.atMs ?? 0) - fromMs > withinMs;
-      return now !== null && isSo(now) ? true : isOver ? false : null;
+      return isOver || (scene.value !== null && isSo(scene.value)) ? true : null;
     }, this.#left.signal);
   }
 
+  get #stepStart(): StepStart {
+    const { leader = null, datacenters = [] } = this.#model.scene.peek() ?? {};
+    return { leader, down: datacenters.filter(({ state }) => state === "gone").map(({ datacenter }) => datacenter) };
+  }
+
+  #update(change: Partial<LessonProgress>): void {
+    this.#save({ ...this.#progress.peek(), ...change });
+  }
+
+  #save(progress: LessonProgress | null): void {
+    this.#left.signal.throwIfAborted();
+    this.#saved.value = progress;
+    this.#model.lesson.value = { title: this.lesson.title, progress };
+  }
+
+  /** Ends the lesson's faults and its control of the speed. */
+  #release(): void {
+    this.#runTime(this.#userSpeed);
+    healCluster(this.#model);
+  }
+
   /** A live cluster's clock cannot be controlled. */
-  #runTime(speed = this.#speed): void {
-    const time = this.#model.time.peek();
-    if (time?.isVirtual === true && time.speed !== speed) {
+  #runTime(speed: number): void {
+    if (this.#model.time.peek()?.isVirtual === true) {
       this.#model.send({ kind: "speed", speed });
     }
   }

@@ -69,7 +69,7 @@ function StageView({ play, stage }: { readonly play: LessonRunner; readonly stag
     case "preparing":
       return (
         <p class="lessons-turn" tabIndex={-1} role="status">
-          Healing the cluster…
+          Preparing the cluster…
         </p>
       );
     case "stuck":

@@ -1,19 +1,22 @@
 // A lesson is data: each step asks for a prediction, lists actions on the cluster, and derives the answer from their outcomes.
 // In its text, *asterisks* mark emphasis.
+import type { StepStart } from "../../protocol/saved-lesson.ts";
 import type { UserAction } from "../../protocol/user-action.ts";
 import type { Observations } from "./observations.ts";
 
 export interface Lesson {
   /** The key that it writes; null if it writes none. */
   readonly key: string | null;
+  /** Identifies it in a link. */
   readonly title: string;
   /** The question that the lesson answers. */
   readonly about: string;
   /** Its impact on other users of a live cluster; null if none. */
   readonly risk: string | null;
-  /** A forced failover needs a majority of the regions. Default: 2. */
-  readonly regionsMin?: number;
-  readonly steps: readonly ((seen: Observations) => Step)[];
+  /** False if a cluster of one region is enough. */
+  readonly needsSecondRegion: boolean;
+  /** A step takes the leader and the stopped datacenters from `start`, so that it is the same after a reload. */
+  readonly steps: readonly ((seen: Observations, start: StepStart) => Step)[];
   readonly closing: (seen: Observations) => readonly string[];
 }
 
@@ -23,7 +26,7 @@ export interface Step {
   readonly asks: Question | string;
   /** Run in order, once the user has answered. */
   readonly moves: readonly Move[];
-  /** Playback speed during the step, in the playground. Default: the user's setting. */
+  /** Playback speed during the step, in the playground. Default: the user's, but at most real time. */
   readonly speed?: number;
   /** Pauses the playground after the step, so that the user can inspect that state. */
   readonly isStopped?: boolean;
@@ -56,11 +59,12 @@ export type Move =
       readonly description: string;
       readonly act: UserAction;
       readonly isAwaited?: boolean;
+      /** For a read that a write starts on the cluster's clock, the name of that write. */
+      readonly startedBy?: string;
     }
   /** Waits for a cluster state, for at most `withinMs` of cluster time. */
   | {
       readonly kind: "until";
-      readonly name: string;
       readonly description: string;
       readonly isSo: (seen: Observations) => boolean;
       readonly withinMs: number;

@@ -1,6 +1,6 @@
 // The list of lessons, and the running one.
 import { useSignal } from "@preact/signals";
-import { useEffect, useRef } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Model } from "../model.ts";
 import { LESSONS } from "./all-lessons.ts";
 import type { Lesson } from "./lesson.ts";
@@ -18,18 +18,16 @@ export function LessonsPanel({ model }: { readonly model: Model }) {
   };
   const begin = (lesson: Lesson): void => {
     leave();
-    play.value = new LessonRunner(lesson, model, inOrder.current);
+    play.value = new LessonRunner(lesson, model, { inOrder: inOrder.current });
   };
   const world = model.world.value;
-  // A lesson names the regions of its cluster.
-  useEffect(
-    () => () => {
-      play.peek()?.abandon();
-      play.value = null;
-      inOrder.current = Promise.resolve();
-    },
-    [world?.serial],
-  );
+  // A new cluster has no lesson, unless its link holds one.
+  useLayoutEffect(() => {
+    const saved = model.lesson.peek();
+    const lesson = LESSONS.find(({ title }) => title === saved?.title);
+    play.value = saved && lesson ? new LessonRunner(lesson, model, { saved: saved.progress }) : null;
+    inOrder.current = Promise.resolve();
+  }, [world?.serial]);
   if (world === null) {
     return null;
   }

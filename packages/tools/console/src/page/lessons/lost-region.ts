@@ -1,5 +1,6 @@
 // Lesson: what a forced failover loses.
-import { formatCount, formatRoughMs } from "@kvorum/base";
+import { formatCount, formatRoughMs, parseRegion } from "@kvorum/base";
+import type { StepStart } from "../../protocol/saved-lesson.ts";
 import type { Lesson, Step } from "./lesson.ts";
 import { failOver, inject, read, switchOff, switchOn, until, untilEverywhere, write } from "./moves.ts";
 import type { Observations } from "./observations.ts";
@@ -13,7 +14,7 @@ export const LOST_REGION: Lesson = {
   title: "A lost region, and what it cost",
   about: "The primary region burns down. Which writes are lost, and can you find out?",
   risk: "It stops the whole primary region and forces a failover. Other clients' writes may be lost permanently.",
-  regionsMin: 3,
+  needsSecondRegion: true,
   steps: [lastOrder, decide, recoveryStep],
   closing: ({ cast: { home } }) => [
     `A write is safe from the loss of a datacenter when it is saved, and from the loss of ${home.name} a moment later, once it is replicated.`,
@@ -57,13 +58,17 @@ function lastOrder({ cast: { home } }: Observations): Step {
   };
 }
 
-function decide({ cast: { home, near }, datacenters }: Observations): Step {
+function decide({ cast: { home, near }, datacenters, regionCount }: Observations): Step {
+  // Two regions have no region lease, since neither is a majority.
+  const hasLease = regionCount > 2;
   const burning = datacenters.filter(({ region }) => region === home.region).map(({ datacenter }) => datacenter);
   return {
     description: [
       `Now the power goes, too. All of ${home.name} is down, and writes fail in every region.`,
       `An operator must decide: wait for ${home.name}, or force a failover to *${near.name}*. We fail over.`,
-      `${near.name} first waits for the region lease to expire, in case ${home.name} is still running.`,
+      hasLease
+        ? `${near.name} first waits for the region lease to expire, in case ${home.name} is still running.`
+        : `With only two regions, the operator must first confirm that ${home.name} is down.`,
     ],
     asks: {
       text: "What becomes of order 2?",
@@ -82,9 +87,11 @@ function decide({ cast: { home, near }, datacenters }: Observations): Step {
     speed: 5,
     moves: [
       switchOff("fire", `${home.name} goes dark`, burning),
-      failOver("failover", `${near.name} takes over, once the lease of ${home.name} has expired`, {
-        to: near,
+      inject("failover", `${near.name} takes over`, {
+        kind: "failover",
+        to: parseRegion(near.region),
         force: true,
+        ...(!hasLease && { primaryDown: true }),
       }),
       read("look", "strong", { client: "b", at: near, key: KEY }),
     ],
@@ -112,8 +119,7 @@ function decide({ cast: { home, near }, datacenters }: Observations): Step {
   };
 }
 
-function recoveryStep({ cast: { home, near }, datacenters }: Observations): Step {
-  const dark = datacenters.filter(({ state }) => state === "gone").map(({ datacenter }) => datacenter);
+function recoveryStep({ cast: { home, near } }: Observations, { down }: StepStart): Step {
   return {
     description: [
       `The fire is out, and ${home.name} starts again, with order 2 on its disks. ${near.name} has continued without it.`,
@@ -138,10 +144,10 @@ function recoveryStep({ cast: { home, near }, datacenters }: Observations): Step
     speed: 2,
     moves: [
       inject("heal", "The cables are repaired", { kind: "heal", a: null, b: null }),
-      switchOn("power", `${home.name} starts`, dark),
-      until("back", `${home.name} learns what happened`, isBack, RETURN_MS_MAX),
+      switchOn("power", `${home.name} starts`, down),
+      until(`${home.name} learns what happened`, isBack, RETURN_MS_MAX),
       read("now", "eventual", { client: "a", at: home, key: KEY }),
-      failOver("home", `Leadership goes back to ${home.name}, as planned and without loss`, { to: home, force: false }),
+      failOver("home", `Leadership goes back to ${home.name}, as planned and without loss`, home),
     ],
     narration: (seen) => {
       const value = seen.outcome("now", "read")?.value ?? null;

@@ -1,5 +1,7 @@
 // What a lesson has observed on the cluster since it began. All its measurements come from here.
 
+import type { ReadonlySignal } from "@preact/signals";
+import type { LessonProgress } from "../../protocol/saved-lesson.ts";
 import type { SceneDatacenter } from "../../protocol/scene.ts";
 import type { ActionOutcome, Event } from "../../protocol/update.ts";
 import { labelOfRead } from "../labels/data-labels.ts";
@@ -20,14 +22,12 @@ export const TIME_REWOUND =
 export class Observations {
   readonly cast: LessonRegions;
   readonly #model: Model;
-  readonly #sinceMs: number;
-  readonly #records = new Map<string, number>();
-  readonly #reached = new Map<string, number | null>();
+  readonly #progress: ReadonlySignal<LessonProgress>;
 
-  constructor(model: Model, cast: LessonRegions) {
+  constructor(model: Model, cast: LessonRegions, progress: ReadonlySignal<LessonProgress>) {
     this.cast = cast;
     this.#model = model;
-    this.#sinceMs = this.nowMs;
+    this.#progress = progress;
   }
 
   get nowMs(): number {
@@ -43,13 +43,17 @@ export class Observations {
     return this.#model.scene.value?.leader ?? null;
   }
 
+  get regionCount(): number {
+    return this.#model.world.value?.topology.regions.length ?? 0;
+  }
+
   get datacenters(): readonly SceneDatacenter[] {
     return this.#model.scene.value?.datacenters ?? [];
   }
 
   /** Since the lesson began. */
   get events(): readonly Event[] {
-    return this.#model.events.value.filter(({ atMs }) => atMs >= this.#sinceMs);
+    return this.#model.events.value.filter(({ atMs }) => atMs >= this.#progress.peek().sinceMs);
   }
 
   /** The current result of an eventual read of the lesson's key in a region; null if absent or unreachable. */
@@ -63,24 +67,21 @@ export class Observations {
     return values.length > 0 && values.every((one) => this.valueIn(one) === value);
   }
 
-  noteRecord(name: string, id: number): void {
-    this.#records.set(name, id);
+  /** When the last replica applied a write, by the write's trace; null until the trace shows every replica. */
+  replicatedAtMs(name: string): number | null {
+    const trace = this.events.findLast((event) => event.kind === "trace" && event.id === this.findId(name));
+    const applied = trace?.kind === "trace" ? trace.spaceTime.steps.filter(({ what }) => what === "applied") : [];
+    return applied.length < this.datacenters.length ? null : Math.max(...applied.map(({ atMs }) => atMs));
   }
 
-  /** Records the result of a wait; `isSo` is false on timeout. */
-  noteWait(name: string, isSo: boolean): void {
-    this.#reached.set(name, isSo ? (this.#model.scene.value?.atMs ?? null) : null);
-  }
-
-  /** Time from the end of an action until the awaited condition, to within a poll; null on timeout. */
-  reachedAfterMs(name: string, actionName: string): number | null {
-    const reachedAtMs = this.#reached.get(name) ?? null;
-    return reachedAtMs === null ? null : Math.max(0, reachedAtMs - this.record(actionName).ended.atMs);
+  /** Undefined until the move has started its action. */
+  findId(name: string): number | undefined {
+    return this.#progress.peek().actionIds[name];
   }
 
   /** @throws StuckError — time was rewound to before the action ended */
   record(name: string): EndedRecord {
-    const record = this.#model.records.value.find(({ id }) => id === this.#records.get(name));
+    const record = this.#model.records.value.find(({ id }) => id === this.findId(name));
     if (record === undefined || record.ended === null) {
       throw new StuckError(TIME_REWOUND);
     }
@@ -90,11 +91,11 @@ export class Observations {
   /** False if a rewind has undone any of the lesson's actions. */
   get isRemembered(): boolean {
     const known = new Set(this.#model.records.value.map(({ id }) => id));
-    return [...this.#records.values()].every((id) => known.has(id));
+    return Object.values(this.#progress.peek().actionIds).every((id) => known.has(id));
   }
 
   isEnded(name: string): boolean {
-    return this.#model.records.value.some(({ id, ended }) => id === this.#records.get(name) && ended !== null);
+    return this.#model.records.value.some(({ id, ended }) => id === this.findId(name) && ended !== null);
   }
 
   tookMs(name: string): number {

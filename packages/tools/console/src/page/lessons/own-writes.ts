@@ -3,7 +3,7 @@
 import { formatRoughMs } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
 import type { Lesson, Step } from "./lesson.ts";
-import { inject, read, untilEverywhere, write } from "./moves.ts";
+import { inject, untilEverywhere, write, writeThenRead } from "./moves.ts";
 import type { Observations } from "./observations.ts";
 
 const KEY = "lesson-profile";
@@ -15,6 +15,7 @@ export const OWN_WRITES: Lesson = {
   title: "Read your own writes",
   about: "You save, you look, and your change is gone. Where is it?",
   risk: "It delays replication to one region by half a second.",
+  needsSecondRegion: true,
   steps: [slowCable, saveAndLook, session],
   closing: () => [
     "Users accept seeing the changes of others a moment late. They do not accept losing what they just typed.",
@@ -70,10 +71,10 @@ function saveAndLook({ cast: { near } }: Observations): Step {
       ],
     },
     speed: 0.25,
-    moves: [
-      write("second", "draft 2", { client: "a", at: near, key: KEY }),
-      read("look", "eventual", { client: "a", at: near, key: KEY }),
-    ],
+    moves: writeThenRead(
+      { name: "second", value: "draft 2", client: "a", at: near, key: KEY },
+      { name: "look", consistency: "eventual", client: "a", at: near },
+    ),
     narration: (seen) => {
       const answer = seen.outcome("look", "read");
       const missed = seen.missedBy("look");
@@ -114,12 +115,10 @@ function session({ cast: { near } }: Observations): Step {
         },
       ],
     },
-    // Regardless of the user's speed, the immediate read must arrive before the write replicates.
-    speed: 1,
-    moves: [
-      write("third", "draft 3", { client: "a", at: near, key: KEY }),
-      read("session", "session", { client: "a", at: near, key: KEY }),
-    ],
+    moves: writeThenRead(
+      { name: "third", value: "draft 3", client: "a", at: near, key: KEY },
+      { name: "session", consistency: "session", client: "a", at: near },
+    ),
     narration: (seen) => {
       const answer = seen.outcome("session", "read");
       const sessionMs = seen.tookMs("session");

@@ -1,5 +1,6 @@
 // Lesson: queue delivery across a leadership change.
 import { formatCount, formatRoughMs } from "@kvorum/base";
+import type { StepStart } from "../../protocol/saved-lesson.ts";
 import type { Lesson, Move, Step } from "./lesson.ts";
 import type { LessonRegion } from "./lesson-regions.ts";
 import { type ActMove, failOver, switchOff, switchOn, until } from "./moves.ts";
@@ -10,8 +11,9 @@ const DELIVERY_MS_MAX = 30_000;
 export const QUEUE_FAILOVER: Lesson = {
   key: null,
   title: "A queue through a failover",
-  about: "A message is in flight while leadership moves to another continent. Does it arrive?",
+  about: "A message is in flight while leadership moves to another region. Does it arrive?",
   risk: "The primary region moves to another one and back. Writes wait for a moment, twice.",
+  needsSecondRegion: true,
   steps: [listen, move, crash],
   closing: () => [
     "Delivery is at least once: a message is redelivered until a handler acknowledges it, so it may arrive twice.",
@@ -25,7 +27,7 @@ function send(name: string, value: string, at: LessonRegion): ActMove {
 }
 
 function untilDelivered(value: string): Move {
-  return until(value, `${value} is on its way`, (seen) => deliveriesOf(seen, value).length > 0, DELIVERY_MS_MAX);
+  return until(`${value} is on its way`, (seen) => deliveriesOf(seen, value).length > 0, DELIVERY_MS_MAX);
 }
 
 function deliveriesOf(seen: Observations, value: string): readonly { readonly atMs: number }[] {
@@ -84,11 +86,11 @@ function move({ cast: { home, near } }: Observations): Step {
       ],
     },
     moves: [
-      { ...failOver("move", `Leadership moves to ${near.name}`, { to: near, force: false }), isAwaited: false },
+      { ...failOver("move", `Leadership moves to ${near.name}`, near), isAwaited: false },
       send("second", "order 2", home),
       untilDelivered("order 2"),
-      until("moved", `${near.name} becomes the primary`, (seen) => seen.isEnded("move"), DELIVERY_MS_MAX),
-      failOver("home", `Maintenance is over: leadership goes back to ${home.name}`, { to: home, force: false }),
+      until(`${near.name} becomes the primary`, (seen) => seen.isEnded("move"), DELIVERY_MS_MAX),
+      failOver("home", `Maintenance is over: leadership goes back to ${home.name}`, home),
     ],
     narration: (seen) => {
       const isSent = seen.outcome("second", "failed") === null;
@@ -105,7 +107,7 @@ function move({ cast: { home, near } }: Observations): Step {
   };
 }
 
-function crash({ cast: { home }, leader }: Observations): Step {
+function crash({ cast: { home } }: Observations, { leader }: StepStart): Step {
   const leading = leader === null ? [] : [leader];
   return {
     description: [

@@ -1,7 +1,7 @@
 // Lesson: why the nearest replica may return a stale value.
 import { formatRoughMs } from "@kvorum/base";
 import type { Explanation, Lesson, Step } from "./lesson.ts";
-import { read, until, untilEverywhere, write } from "./moves.ts";
+import { read, until, untilEverywhere, untilTraced, write, writeThenRead } from "./moves.ts";
 import type { Observations } from "./observations.ts";
 
 const KEY = "lesson-colour";
@@ -11,6 +11,7 @@ export const STALE_READ: Lesson = {
   title: "A stale read",
   about: "Can an answer be wrong when nothing is broken?",
   risk: null,
+  needsSecondRegion: true,
   steps: [copies, race, price],
   closing: () => [
     "Every read chooses: the local replica, fast and possibly stale, or the latest value, for a round trip to the leader.",
@@ -28,18 +29,19 @@ function copies({ cast: { home, far } }: Observations): Step {
     moves: [
       write("blue", "blue", { client: "a", at: home, key: KEY }),
       untilEverywhere("blue"),
+      untilTraced("blue"),
       // Opens the reader's client, which would otherwise give green time to arrive.
       read("acquainted", "eventual", { client: "b", at: far, key: KEY }),
     ],
     narration: (seen) => {
-      const crossedMs = seen.reachedAfterMs("blue everywhere", "blue");
+      const replicatedAtMs = seen.replicatedAtMs("blue");
       return {
         correctChoice: null,
         description: [
           `Saved in *${formatRoughMs(seen.tookMs("blue"))}*, on disks in ${home.name}.`,
-          crossedMs === null
-            ? "It has not yet reached every region: a fault blocks replication."
-            : `Then it crossed the oceans, and about *${formatRoughMs(crossedMs)}* later every replica had blue.`,
+          replicatedAtMs === null
+            ? "Not every replica has confirmed it yet: a fault may block replication."
+            : `Then it was replicated, and *${formatRoughMs(Math.max(0, replicatedAtMs - seen.record("blue").ended.atMs))}* later every replica had blue.`,
         ],
       };
     },
@@ -68,10 +70,12 @@ function race({ cast: { home, far } }: Observations): Step {
     speed: 0.1,
     isStopped: true,
     moves: [
-      write("green", "green", { client: "a", at: home, key: KEY }),
-      read("race", "eventual", { client: "b", at: far, key: KEY }),
+      ...writeThenRead(
+        { name: "green", value: "green", client: "a", at: home, key: KEY },
+        { name: "race", consistency: "eventual", client: "b", at: far },
+      ),
       // Regions are polled, so pause once the poll shows green at home, before it has crossed the WAN.
-      until("green at home", "green is being replicated", (seen) => seen.valueIn(home) === "green", 60),
+      until("green is being replicated", (seen) => seen.valueIn(home) === "green", 60),
     ],
     narration: explainRace,
   };

@@ -1,5 +1,6 @@
 // Lesson: why a write needs a majority, and what that buys.
 import { formatRoughMs } from "@kvorum/base";
+import type { StepStart } from "../../protocol/saved-lesson.ts";
 import type { Lesson, Step } from "./lesson.ts";
 import { read, switchOff, switchOn, until, write } from "./moves.ts";
 import type { Observations } from "./observations.ts";
@@ -11,24 +12,25 @@ export const THREE_VOTERS: Lesson = {
   title: "Why three voters",
   about: "One machine fails and writes continue. Two fail and writes stop. Why?",
   risk: "It stops datacenters of the primary region. Writes fail for a while.",
+  needsSecondRegion: false,
   steps: [loseOne, loseTwo, recoveryStep],
   closing: ({ datacenters }) => [
     "A commit needs a majority. Any two majorities share a voter, so they cannot decide differently.",
-    `So three can lose one, and five can lose two. This cluster has ${votersIn(datacenters)} voters.`,
+    `So three can lose one, and five can lose two. This cluster has ${votersIn(datacenters).length} voters.`,
   ],
 };
 
 type Datacenters = Observations["datacenters"];
 
-function votersIn(datacenters: Datacenters): number {
-  return datacenters.filter(({ part }) => part === "leader" || part === "voter").length;
+function votersIn(datacenters: Datacenters): readonly string[] {
+  return datacenters.filter(({ part }) => part === "leader" || part === "voter").map(({ datacenter }) => datacenter);
 }
 
-function loseOne({ cast: { home }, datacenters, leader }: Observations): Step {
+function loseOne({ cast: { home }, datacenters }: Observations, { leader }: StepStart): Step {
   const voters = votersIn(datacenters);
   return {
     description: [
-      `${home.name} has ${voters} datacenters that vote. A write commits once a majority has it on disk.`,
+      `${home.name} has ${voters.length} datacenters that vote. A write commits once a majority has it on disk.`,
       `One of them, *${leader ?? "none at the moment"}*, is the leader: it accepts writes and replicates them. We switch it off.`,
     ],
     asks: {
@@ -65,13 +67,11 @@ function loseOne({ cast: { home }, datacenters, leader }: Observations): Step {
   };
 }
 
-function loseTwo({ cast: { home }, datacenters, leader }: Observations): Step {
-  const alive = datacenters
-    .filter(({ part, state }) => part === "voter" && state === "up")
-    .map((one) => one.datacenter);
+function loseTwo({ cast: { home }, datacenters }: Observations, { leader, down }: StepStart): Step {
   const voters = votersIn(datacenters);
+  const followers = voters.filter((one) => one !== leader && !down.includes(one));
   // Just enough further voters to lose the quorum.
-  const victims = alive.filter((one) => one !== leader).slice(0, Math.ceil(voters / 2) - 1);
+  const victims = followers.slice(0, Math.ceil(voters.length / 2) - 1);
   return {
     description: [
       `${victims.join(" and ")} is switched off too. *${leader ?? "One"}* is left, healthy, with all the data.`,
@@ -111,18 +111,13 @@ function loseTwo({ cast: { home }, datacenters, leader }: Observations): Step {
   };
 }
 
-function recoveryStep({ cast: { home }, datacenters }: Observations): Step {
-  const gone = datacenters.filter(({ state }) => state === "gone").map(({ datacenter }) => datacenter);
+function recoveryStep({ cast: { home } }: Observations, { down }: StepStart): Step {
   return {
     description: ["Recovery is automatic once the nodes restart."],
     asks: "Switch them on again",
     moves: [
-      switchOn("power", "Power on", gone),
-      until(
-        "leader",
-        "They reconnect",
-        (seen) => seen.leader !== null && seen.datacenters.every(({ state }) => state === "up"),
-      ),
+      switchOn("power", "Power on", down),
+      until("They reconnect", (seen) => seen.leader !== null && seen.datacenters.every(({ state }) => state === "up")),
       write("together", "all here", { client: "a", at: home, key: KEY }),
     ],
     narration: (seen) => ({

@@ -4,6 +4,7 @@ import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
 import type { ClusterInstance } from "../../protocol/update.ts";
 import type { Model } from "../model.ts";
+import { beginHistoryEntry } from "../session/address.ts";
 import { aboutScenario, type ScenarioAbout } from "./about-scenario.ts";
 import { RunView } from "./run-view.tsx";
 import "./scenarios.css";
@@ -29,6 +30,9 @@ export function ScenariosPanel({ model }: { readonly model: Model }) {
   const isOwn = chosen.value === OWN;
   const run = (event: Event): void => {
     event.preventDefault();
+    if (model.world.peek()?.mode === "sim") {
+      beginHistoryEntry();
+    }
     model.act({ kind: "run", scenario: scenario?.yaml ?? own.value });
   };
   return (

@@ -1,13 +1,13 @@
 // The page header and the Cluster view: the map, clients and timeline, with lessons, traces and scenarios at the side.
 import "@kvorum/drawing/style.css";
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { ClientsPanel } from "../clients/clients-panel.tsx";
 import { FaultCard } from "../faults/fault-card.tsx";
 import { FaultList } from "../faults/fault-list.tsx";
 import type { Target } from "../faults/fault-menu.ts";
 import "../faults/faults.css";
-import { formatRoughMs } from "@kvorum/base";
+import { formatCount, formatRoughMs } from "@kvorum/base";
 import { headlineOf } from "../labels/place-labels.ts";
 import { MapPanel } from "../map/map-panel.tsx";
 import type { Model } from "../model.ts";
@@ -20,7 +20,7 @@ import { useMedia } from "../hooks/use-media.ts";
 import { CONNECTION_TEXTS } from "../labels/failure-text.ts";
 import { ResetForm } from "../session/reset-form.tsx";
 import { isAtLimit, TimeLimit } from "../session/time-limit.tsx";
-import { CLIENTS_TAB, SideTabs, TABS, type Tab } from "./side-tabs.tsx";
+import { CLIENTS_TAB, LESSONS_TAB, SideTabs, TABS, type Tab } from "./side-tabs.tsx";
 
 /** The playground has only this view. */
 export function Page({ model }: { readonly model: Model }) {
@@ -44,22 +44,25 @@ export function PageHeader({ model, hasSkipLink, children }: PageHeaderProps) {
   const world = model.world.value;
   const outage = outageText(model);
   return (
-    <>
-      <a class="skip" href="#clients" hidden={!hasSkipLink}>
+    <header class="shell-head">
+      {/* Not a link: the address's fragment holds the session or the token. */}
+      <button type="button" class="skip" hidden={!hasSkipLink} onClick={focusClients}>
         Skip to the clients
-      </a>
-      <header class="shell-head">
-        <p class="shell-brand">
-          kvorum <span>{world?.topology.name}</span>
-        </p>
-        {children}
-        <div role="status">
-          <h1 class={outage === null ? undefined : "shell-outage"}>{outage ?? headlineOf(model.scene.value)}</h1>
-        </div>
-        <Notices model={model} />
-      </header>
-    </>
+      </button>
+      <p class="shell-brand">
+        kvorum <span>{world && formatCount(world.topology.regions.length, "region")}</span>
+      </p>
+      {children}
+      <div role="status" class="shell-headline">
+        <h1 class={outage === null ? undefined : "shell-outage"}>{outage ?? headlineOf(model.scene.value)}</h1>
+      </div>
+      <Notices model={model} />
+    </header>
   );
+}
+
+function focusClients(): void {
+  document.getElementById(CLIENTS_TAB.id)?.focus();
 }
 
 /** Null while the page is connected to a cluster that runs. */
@@ -90,6 +93,8 @@ export function ClusterView({ model, isHidden = false, firstTab }: ClusterViewPr
   const isNarrow = useMedia("(width < 62rem)");
   const tabs = [...(isNarrow ? [CLIENTS_TAB] : []), ...(firstTab === undefined ? [] : [firstTab]), ...TABS];
   const [chosenId, choose] = useState<string | null>(null);
+  // A link may hold a lesson.
+  useLayoutEffect(() => choose((id) => (model.lesson.peek() === null ? id : LESSONS_TAB.id)), [world?.serial]);
   const chosen = Math.max(
     0,
     tabs.findIndex(({ id }) => id === chosenId),

@@ -14,9 +14,10 @@ export interface Tab {
 }
 
 export const CLIENTS_TAB: Tab = { id: "clients", name: "Clients" };
+export const LESSONS_TAB: Tab = { id: "lessons", name: "Lessons", Panel: LessonsPanel };
 
 export const TABS: readonly Tab[] = [
-  { id: "lessons", name: "Lessons", Panel: LessonsPanel },
+  LESSONS_TAB,
   { id: "trace", name: "Write trace", Panel: TracePanel },
   { id: "scenarios", name: "Scenarios", Panel: ScenariosPanel },
 ];

@@ -1,11 +1,10 @@
 // The playground's controls: pause, step, speed, rewind and copy link.
 
-import { KvorumError } from "@kvorum/base";
 import { useSignal } from "@preact/signals";
 import type { TimeState } from "../../protocol/update.ts";
 import { formatTime } from "../clients/format.ts";
 import type { Model } from "../model.ts";
-import { findLink } from "../session/address.ts";
+import { CopyLink } from "../session/copy-link.tsx";
 import { isAtLimit } from "../session/time-limit.tsx";
 import { shareOf, type TimeRange } from "./time-range.ts";
 
@@ -21,8 +20,7 @@ interface TimeMachineProps {
 }
 
 export function PlaybackControls({ model, timeRange }: TimeMachineProps) {
-  /** The speed at which playback resumes. */
-  const speed = useSignal(1);
+  const speed = model.resumeSpeed;
   const time = model.time.value;
   if (time === null) {
     return null;
@@ -134,49 +132,4 @@ function keys({ atMs, endMs, onTogglePlayback, go }: Keyed): Readonly<Record<str
     Home: () => go(0),
     End: () => go(endMs),
   };
-}
-
-type CopyStatus =
-  | { readonly kind: "copied" }
-  /** The browser refused, or has no clipboard API without HTTPS, so the user copies it manually. */
-  | { readonly kind: "to_copy"; readonly link: string }
-  | { readonly kind: "failed"; readonly why: string };
-
-/** Copies a link that reproduces the playground's current state. */
-function CopyLink({ model }: { readonly model: Model }) {
-  const said = useSignal<CopyStatus | null>(null);
-  const copy = async (): Promise<void> => {
-    const link = await findLink(model);
-    said.value = link === null ? { kind: "failed", why: "Wait for the replay." } : await copied(link);
-  };
-  const fail = (error: unknown): void => {
-    said.value = { kind: "failed", why: KvorumError.from(error).message };
-  };
-  return (
-    <span class="timeline-link">
-      <span role="status">
-        {said.value?.kind === "copied" ? "Copied" : said.value?.kind === "failed" ? said.value.why : ""}
-      </span>
-      {said.value?.kind === "to_copy" ? (
-        <input
-          readonly
-          aria-label="Link to this moment"
-          value={said.value.link}
-          onFocus={({ currentTarget }) => currentTarget.select()}
-        />
-      ) : null}
-      <button type="button" onClick={() => void copy().catch(fail)}>
-        Copy link
-      </button>
-    </span>
-  );
-}
-
-async function copied(link: string): Promise<CopyStatus> {
-  try {
-    await navigator.clipboard.writeText(link);
-    return { kind: "copied" };
-  } catch {
-    return { kind: "to_copy", link };
-  }
 }
