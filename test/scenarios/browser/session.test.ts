@@ -181,5 +181,5 @@ test.for([1_280, 390])("layout: on %i px, nothing overlaps on a map of twelve re
   });
   await untilReplayed(page);
   expect(await page.locator(".map-name").count()).toBe(12);
-  expect(await overlapping(page, ".map-name, .map-middle, .map-datacenter:first-child")).toEqual([]);
+  expect(await overlapping(page, ".map-name > *, .map-middle, .map-datacenter:first-child")).toEqual([]);
 });
