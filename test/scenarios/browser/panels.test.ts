@@ -116,8 +116,9 @@ test("timeline: after a rewind, the run can continue differently", { tags: ["ful
   await page.mouse.up();
   await page.getByText("No write yet.").waitFor();
   expect(await moment.textContent()).not.toBe(existedAtFork);
-  await page.getByRole("button", { name: "Play" }).click();
+  // While paused: otherwise the first write could be replayed before this one.
   await write(page, "what is");
+  await page.getByRole("button", { name: "Play" }).click();
   await page.getByRole("button", { name: /what is .*saved in [\d.]+ ms$/ }).waitFor();
   expect(await page.getByRole("button", { name: /greeting = / }).count()).toBe(1);
 });
