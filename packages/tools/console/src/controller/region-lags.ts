@@ -2,17 +2,19 @@
 //
 // The cluster's status says how many entries a region lacks, as `kvorum status` prints it. No node can say since when, because a
 // replica knows nothing of the entries that are still on the link. So each sample records the commit index, and an entry counts as
-// committed from the first sample that covers it. That understates a backlog's age by up to one sample, and never overstates it.
+// committed from the first sample that covers it. That understates a backlog's age by up to the time between two samples, and never overstates it.
 import type { Cluster, ClusterNodeStatus, ClusterStatus } from "@kvorum/cluster";
 import { LAG_SHOWN_MS, SILENCE_MS_MAX } from "../protocol/limits.ts";
 import type { Sample } from "../protocol/update.ts";
 import { BACKLOG_COMMITS_MAX, TRACE_MS_MAX } from "./limits.ts";
 import { responsesWithin } from "./responses-within.ts";
 
-/** The entries up to `index` were committed by `atMs`. Null: at an unknown time, since the cluster was not polled. */
+/** The entries up to `index` were committed by `atMs`. */
 interface Commit {
   readonly index: number;
-  readonly atMs: number | null;
+  readonly atMs: number;
+  /** The cluster was not polled before, so a region may have applied them long ago. */
+  readonly followsGap: boolean;
 }
 
 interface Progress {
@@ -65,7 +67,7 @@ export class RegionLags {
       epoch === last.epoch ? Infinity : (steps.find((it) => it.epoch > last.epoch)?.startIndex ?? 1) - 1;
     const index = Math.max(0, ...current.map(({ commitIndex }) => commitIndex));
     const isNew = index > Math.min(last.commitIndex, forkIndex);
-    const commit = { index, atMs: atMs - last.atMs > SILENCE_MS_MAX ? null : atMs };
+    const commit = { index, atMs, followsGap: atMs - last.atMs > SILENCE_MS_MAX };
     for (const progress of this.#progress.values()) {
       const kept = progress.backlog.filter((it) => it.index <= forkIndex);
       progress.backlog = isNew && kept.length < BACKLOG_COMMITS_MAX ? [...kept, commit] : kept;
@@ -98,7 +100,10 @@ export class RegionLags {
       return null;
     }
     const backlogAgeMs = atMs - (progress.backlog[0]?.atMs ?? atMs);
-    const tookMs = applied?.atMs == null ? null : await this.#traceLagMs(applied.index, status.leader, best.datacenter);
+    const tookMs =
+      applied === undefined || applied.followsGap
+        ? null
+        : await this.#traceLagMs(applied.index, status.leader, best.datacenter);
     return backlogAgeMs > 0 ? Math.max(backlogAgeMs, tookMs ?? 0) : tookMs;
   }
 

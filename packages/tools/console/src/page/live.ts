@@ -15,5 +15,6 @@ addEventListener("hashchange", () => location.reload());
 const api = new ApiClient(url);
 // If the call fails, the Requests view retries it and shows the error.
 const profile = await api.call("getProfile", {}).catch(() => undefined);
-const channel = new LiveChannel(api, keptValue("pageId", crypto.randomUUID()));
+// randomUUID() exists only in a secure context.
+const channel = new LiveChannel(api, keptValue("pageId", crypto.getRandomValues(new Uint32Array(4)).join("-")));
 mount(h(LivePage, { model: new Model(channel), api, defaultView: profile === null ? "Cluster" : "Requests" }));

@@ -16,7 +16,7 @@ import { roundTripsMsOf } from "../protocol/round-trips.ts";
 import type { Update } from "../protocol/update.ts";
 import { userActionSchema } from "../protocol/user-action-schema.ts";
 import { addDataRoutes, addProfileRoutes, addRaceRoutes, type RaceSource } from "./api-routes.ts";
-import { COMMAND_BYTES_MAX, TOKEN_BYTES } from "./limits.ts";
+import { COMMAND_BYTES_MAX, PAGE_ID_CHARACTERS_MAX, TOKEN_BYTES } from "./limits.ts";
 import { loadForCluster } from "./live-scenario.ts";
 import { listenOnLoopback } from "./loopback-server.ts";
 import { OnDemandTask } from "./on-demand-task.ts";
@@ -47,7 +47,7 @@ export interface RunningConsole extends AsyncDisposable {
 const command = z.strictObject({
   kind: z.literal("act", { error: "a running cluster accepts only actions, not playback commands" }),
   act: userActionSchema,
-  pageId: z.uuid().optional(),
+  pageId: z.string().max(PAGE_ID_CHARACTERS_MAX).optional(),
 });
 
 /** @throws KvorumError port_busy — the requested port is in use */

@@ -20,3 +20,5 @@ export const UNREAD_BYTES_MAX = 32 * 1024 * 1024;
 export const LINGER_MS = 5_000;
 /** Time allowed for in-flight responses at shutdown, in ms. */
 export const CLOSE_MS_MAX = 500;
+/** Every page receives the id of the one that sent an action. */
+export const PAGE_ID_CHARACTERS_MAX = 64;
