@@ -379,7 +379,11 @@ function untimedRecoveryClause({ backlogs, overloads }: Episode): string {
 }
 
 /** An outage is seen from one region. The clients of another may have a leader again. */
-function unrecoveredClause({ outages }: Episode, { series, failovers }: Report): string {
+function unrecoveredClause({ faults, outages, backlogs }: Episode, { series, failovers }: Report): string {
+  // Nothing shows that the cluster is the cause.
+  if (faults.length + outages.length + backlogs.length === 0) {
+    return "that lasted until the load ended";
+  }
   const outage = outages.find(({ rtoMs }) => rtoMs === null);
   if (outage?.unmeasured !== undefined) {
     return `no later write shows whether ${placeOf(outage.region)} recovered`;

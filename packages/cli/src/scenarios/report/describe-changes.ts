@@ -33,10 +33,11 @@ export function shareText(share: number): string {
   return formatPercent(share, 1);
 }
 
-/** A metric that only one run measured has no size, and comes first. */
-function sizeMsOf({ p50, p99, distance }: MetricComparison): number {
+/** A metric that only one run has comes first if all its operations failed in the other, and otherwise last. */
+function sizeMsOf({ p50, p99, distance, failedA, failedB }: MetricComparison): number {
   const change = [p50, p99].find((it) => it?.beyondNoise);
-  return change ? Math.abs(change.b - change.a) : (distance?.wassersteinMs ?? Number.MAX_VALUE);
+  const unmatchedMs = failedA.length + failedB.length > 0 ? Number.MAX_VALUE : 0;
+  return change ? Math.abs(change.b - change.a) : (distance?.wassersteinMs ?? unmatchedMs);
 }
 
 /** A metric of a region has a heading. Any other is the user's name, followed by the metric's. */
