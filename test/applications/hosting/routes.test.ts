@@ -53,6 +53,45 @@ test("the rows are bounded, and keep the most frequent routes and every request"
   expect(report.routes?.at(-1)).toMatchObject({ name: "(other routes)", routeMs: { count: 4 * 26 - 49 } });
 });
 
+test("a rare route keeps its row if an expectation names it", async () => {
+  const { problems } = await run({
+    "app.ts": `const kv = await Deno.openKv();
+      export default { fetch: async () => Response.json(await kv.get(["a"])) };`,
+    "load.ts": script(
+      `workloads: [${walk(`const paths = [..."abcdefgh"].flatMap((a) => [..."stuvwxyz"].map((b) => "/" + a + b));
+      await Promise.all([...paths, ...(number === 1 ? ["/rare"] : [])].map((path) => app.fetch(path)));`)}],
+      expectations: [{ metric: "route.roundTrips", route: "GET /rare", equals: 1 }]`,
+    ),
+  });
+  expect(problems).toEqual([]);
+});
+
+test("the lag search tells one status of two routes apart, beside a route that always has it", async () => {
+  using project = new Project({
+    "app.ts": `const kv = await Deno.openKv();
+      export default { async fetch({ url, method }) {
+        const [, noun, id] = new URL(url).pathname.split("/");
+        if (method === "POST") return Response.json(await kv.set(["ticket", id], 1));
+        const { value } = await kv.get(["ticket", id ?? "none"], { consistency: "eventual" });
+        return new Response(null, { status: value === null ? 404 : 200 });
+      } };`,
+    "load.ts": script(`topology: "us-east4,europe-west3", duration: "2s",
+      workloads: [{ ...${walk(`const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+        await app.fetch("/favicon.ico");
+        await app.fetch("/tickets/" + number, { method: "POST" });
+        await pause(300);
+        await app.fetch("/tickets/" + number);
+        await pause(400);
+        await app.fetch("/history/" + number);`)}, clientRegion: "europe-west3" }]`),
+  });
+  const words = "sweep load.ts --find lag=200ms..1s --seeds 1..1 --out sweep".split(" ");
+  const { stdout } = await project.run(["node", PROGRAM, ...words]);
+  expect(stdout).toMatch(
+    /up to 3\d\d ms.*404 from GET \/tickets\/:id.*limit is 7\d\d ms.*404 from GET \/history\/:id/s,
+  );
+  expect(stdout).not.toMatch(/^- .*favicon.* times\)/m);
+});
+
 test("a request fails if it breaks or never ends, and an event stream ends with its headers", async () => {
   const { report } = await run({
     "app.ts": `const kv = await Deno.openKv();

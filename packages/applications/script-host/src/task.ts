@@ -27,6 +27,8 @@ export interface Task {
 export interface RequestMeter {
   callStarted(operation: Extract<Operation, { readonly kind: "read" | "commit" }>, call: KvCall): void;
   callEnded(call: Call): void;
+  /** Not for a redirect that is followed. */
+  responded(status: number): void;
   /** The first result counts, and no call after it. */
   end(outcome: "succeeded" | "failed"): void;
 }

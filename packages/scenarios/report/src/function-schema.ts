@@ -64,6 +64,11 @@ export const functionSchema = z
     exceptions: z.array(exceptionSchema).readonly(),
     /** The final responses that the operations got or returned, by their status; absent if there were none. */
     statuses: z.record(z.string(), countOf).readonly().optional(),
+    /** Those of them that `app.fetch` got, by route. */
+    routeStatuses: z
+      .array(z.strictObject({ route: z.string(), status: z.number(), count: countOf }).readonly())
+      .readonly()
+      .optional(),
     /** The most frequent first; absent if no request followed a redirect. */
     redirects: z.array(redirectSchema).readonly().optional(),
     /**

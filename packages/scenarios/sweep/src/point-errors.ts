@@ -12,7 +12,7 @@ export interface PointError {
   readonly failureId: string;
   readonly text: string;
   readonly count: number;
-  /** The operations, or for a status the responses, among which it occurred. */
+  /** The operations, or for a status the responses of its route, among which it occurred. */
   readonly outOf: number;
   /** Of an exception: its count by message. One line, such as an assertion in a shared helper, may report several bugs. */
   readonly messages?: readonly ErrorMessage[];
@@ -21,6 +21,12 @@ export interface PointError {
 interface ErrorMessage extends Pick<PointError, "text" | "count"> {
   /** Without the function and the region; null if the count includes several messages. */
   readonly message: string | null;
+}
+
+interface Responses {
+  readonly route: string | null;
+  readonly status: number;
+  readonly count: number;
 }
 
 const ERROR_STATUS_MIN = 400;
@@ -76,16 +82,28 @@ function errorsOfFunction(rows: readonly FunctionRow[], region: string | null): 
       messages,
     };
   });
-  const responses = rows.flatMap(({ statuses = {} }) => Object.entries(statuses));
-  const statuses = [...Map.groupBy(responses, ([status]) => status)]
-    .filter(([status]) => Number(status) >= ERROR_STATUS_MIN)
-    .map(([status, same]) => ({
-      ...idsOf(status),
-      text: `${subject} gets status ${status}`,
-      count: sumOf(same, ([, count]) => count),
-      outOf: sumOf(responses, ([, all]) => all),
-    }));
+  const byRoute = [...Map.groupBy(rows.flatMap(responsesOf), ({ route }) => route)];
+  const statuses = byRoute.flatMap(([route, responses]) =>
+    [...Map.groupBy(responses, ({ status }) => status)]
+      .filter(([status]) => status >= ERROR_STATUS_MIN)
+      .map(([status, same]) => ({
+        ...(route === null ? idsOf(`${status}`) : idsOf(`${status}`, route)),
+        text: `${subject} gets status ${status}${route === null ? "" : ` from ${route}`}`,
+        count: sumOf(same, ({ count }) => count),
+        outOf: sumOf(responses, ({ count }) => count),
+      })),
+  );
   return [...exceptions, ...statuses];
+}
+
+/** A response that the function has built or got in another way than by `app.fetch` has no route. */
+function responsesOf({ statuses = {}, routeStatuses = [] }: FunctionRow): readonly Responses[] {
+  const others = Object.entries(statuses).map(([status, all]) => ({
+    route: null,
+    status: Number(status),
+    count: all - sumOf(routeStatuses, (it) => (it.status === Number(status) ? it.count : 0)),
+  }));
+  return [...routeStatuses, ...others.filter(({ count }) => count > 0)];
 }
 
 /** A server error fails its operation, and is among the statuses too. */

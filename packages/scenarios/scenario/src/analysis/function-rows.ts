@@ -5,6 +5,7 @@ import { REDIRECT_TARGETS_MAX } from "../limits.ts";
 import type { MissingWrites } from "../recording/acknowledged-writes.ts";
 import type { FunctionOperation, FunctionRecord } from "../recording/function-record.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
+import type { RouteResponse } from "../script/route-recorder.ts";
 import { type CheckContext, type FailureSubject, findOwnFailureCheck } from "./own-failures.ts";
 import { cdfOf, timingOf } from "./timing.ts";
 
@@ -15,9 +16,17 @@ export interface FunctionFindings {
 }
 
 /** Of the recorded phases. Lost writes are those of the whole run, as in the durability check. */
-export function functionRow(record: FunctionRecord, findings: FunctionFindings): FunctionRow {
+export function functionRow(
+  record: FunctionRecord,
+  findings: FunctionFindings,
+  responses: ReadonlyMap<FunctionOperation, readonly RouteResponse[]>,
+): FunctionRow {
   const operations = record.operations.filter(({ intendedAtMs }) => findings.recorder.isRecorded(intendedAtMs));
-  return rowOf(record, operations, findings);
+  const own = operations.flatMap((operation) => responses.get(operation) ?? []);
+  const routeStatuses = [...Map.groupBy(own, ({ route, status }) => `${status} ${route}`).values()].flatMap((same) =>
+    same.slice(0, 1).map((first) => ({ ...first, count: same.length })),
+  );
+  return { ...rowOf(record, operations, findings), ...(own.length > 0 && { routeStatuses }) };
 }
 
 /** Of the whole run: a job also runs for the setup and after the load. */

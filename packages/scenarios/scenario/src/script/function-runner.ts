@@ -12,6 +12,7 @@ import {
   type Task,
   TaskRequests,
 } from "@kvorum/script-host";
+import type { Expectation } from "../expectation/expectation-schema.ts";
 import { IN_FLIGHT_MAX } from "../limits.ts";
 import { type FunctionOperation, FunctionRecord } from "../recording/function-record.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
@@ -31,6 +32,7 @@ export interface FunctionRunnerOptions {
   /** Empty without an application. */
   readonly copies: ReadonlyMap<string, ApplicationCopy>;
   readonly primaryRegion: () => Region;
+  readonly expectations: readonly Expectation[];
   /** For what an operation throws outside its own promise. */
   readonly onUncaught: (exception: DescribedException) => void;
 }

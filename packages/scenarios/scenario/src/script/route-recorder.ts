@@ -3,6 +3,7 @@ import type { Region } from "@kvorum/base";
 import type { ClusterClock } from "@kvorum/cluster";
 import { READ_LEVELS, type RouteMetrics } from "@kvorum/report";
 import type { RequestMeter, ScriptHost, Task } from "@kvorum/script-host";
+import type { Expectation } from "../expectation/expectation-schema.ts";
 import { ROUTE_NAMING_CALLS_MAX, ROUTES_MAX } from "../limits.ts";
 import { CallChain, type FunctionOperation, isToPrimary } from "../recording/function-record.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
@@ -15,6 +16,8 @@ interface RouteRecorderOptions {
   /** Aborted when the load has ended. */
   readonly ended: AbortSignal;
   readonly primaryRegion: () => Region;
+  /** A route that one of them names keeps its row. */
+  readonly expectations: readonly Expectation[];
 }
 
 /** Mutable; written by its meter. Times are on the run's clock. */
@@ -25,6 +28,8 @@ interface RouteRequest extends Pick<FunctionOperation, "outcome" | "roundTrips">
   readonly region: string;
   readonly sentAtMs: number;
   durationMs: number;
+  /** Of its response, unless that was a redirect which was followed. */
+  status?: number;
   weakestRead: RouteMetrics["weakestRead"];
 }
 
@@ -35,12 +40,19 @@ export interface RouteRecord {
   readonly requests: readonly RouteRequest[];
 }
 
+/** A final response that an operation got. */
+export interface RouteResponse {
+  readonly route: string;
+  readonly status: number;
+}
+
 const OTHER_ROUTES = "(other routes)";
 
 export class RouteRecorder {
   readonly #options: RouteRecorderOptions;
   readonly #names: RouteNames;
   readonly #requests: RouteRequest[] = [];
+  #rowNames: ReadonlyMap<Path, string> | undefined;
 
   constructor(options: RouteRecorderOptions) {
     this.#options = options;
@@ -70,16 +82,38 @@ export class RouteRecorder {
       // A request that never ends makes its operation overdue.
       .map((it) => (it.outcome === "running" && it.operation.outcome === "failed" ? asFailed(it) : it))
       .filter(({ outcome }) => outcome !== "running");
+    return [...Map.groupBy(ended, ({ path }) => this.#rowNameOf(path))]
+      .sort(([a], [b]) => Number(a === OTHER_ROUTES) - Number(b === OTHER_ROUTES))
+      .flatMap(([name, all]) =>
+        [...Map.groupBy(all, ({ region }) => region)].map(([region, requests]) => ({ name, region, requests })),
+      );
+  }
+
+  /** After the load. Of all phases, since an operation's last requests may follow its phase. */
+  responses(): ReadonlyMap<FunctionOperation, readonly RouteResponse[]> {
+    const responsesOf = (requests: readonly RouteRequest[]): readonly RouteResponse[] =>
+      requests.flatMap(({ path, status }) => (status === undefined ? [] : { route: this.#rowNameOf(path), status }));
+    const byOperation = Map.groupBy(this.#requests, ({ operation }) => operation);
+    return new Map([...byOperation].map(([operation, requests]) => [operation, responsesOf(requests)]));
+  }
+
+  #rowNameOf(path: Path): string {
+    this.#rowNames ??= this.#nameRows();
+    return this.#rowNames.get(path) ?? OTHER_ROUTES;
+  }
+
+  /** Of the paths whose routes have a row of their own. */
+  #nameRows(): ReadonlyMap<Path, string> {
     const routes = this.#names.routesByPath();
-    const byRoute = [...Map.groupBy(ended, ({ path }) => routes.get(path) ?? OTHER_ROUTES)];
-    const others = new Set(byRoute.toSorted(([, a], [, b]) => b.length - a.length).slice(ROUTES_MAX));
-    const listed = [
-      ...byRoute.filter((it) => !others.has(it)),
-      [OTHER_ROUTES, [...others].flatMap(([, requests]) => requests)] as const,
-    ];
-    return listed.flatMap(([name, all]) =>
-      [...Map.groupBy(all, ({ region }) => region)].map(([region, requests]) => ({ name, region, requests })),
-    );
+    const frequent = [...Map.groupBy(this.#requests, ({ path }) => routes.get(path))]
+      .sort(([, a], [, b]) => b.length - a.length)
+      .slice(0, ROUTES_MAX)
+      .map(([route]) => route);
+    const listed = new Set([
+      ...frequent,
+      ...this.#options.expectations.flatMap((it) => ("route" in it ? it.route : [])),
+    ]);
+    return new Map([...routes].filter(([, route]) => listed.has(route)));
   }
 
   #meterOf(request: RouteRequest, name: string): RequestMeter {
@@ -106,6 +140,9 @@ export class RouteRecorder {
         if (isToPrimary(call, primaryRegion())) {
           chain.add(call);
         }
+      },
+      responded: (status) => {
+        request.status = status;
       },
       end: (outcome) => {
         if (request.outcome === "running" && !ended.aborted) {
