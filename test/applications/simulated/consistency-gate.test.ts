@@ -157,6 +157,28 @@ test("consistency gate: a route must not switch to another route's weak read", a
   expect(await regressionsOf(sharing(false), sharing(true))).toEqual([expect.stringContaining("in POST /me")]);
 });
 
+test("consistency gate: a route must not replace its strong read by a cache's", async () => {
+  const shop =
+    (isCached: boolean): Application =>
+    (kv) => {
+      const cache = new Map();
+      const cached = async (id: string) =>
+        cache.get(id) ?? cache.set(id, await kv.get(["session", id], { consistency: "eventual" }));
+      return {
+        login: (user) => cached("guest").then(() => kv.set(["seen", user], true).then(() => 200)),
+        me: (user) => (isCached ? cached("admin") : kv.get(["session", "admin"])).then(() => kv.get(["seen", user])),
+      };
+    };
+  const baseline = baselineWithRequests(undefined, await measure(shop(false)), directory);
+  const report = await measure(shop(true));
+  const readLevels = report.readLevels?.map((it) => (it.level === "strong" ? it : { ...it, isCached: true }));
+  for (const old of [baseline, { ...baseline, version: 3, strongReads: undefined }]) {
+    expect(compareRequests({ ...report, readLevels }, old, directory).regressions).toEqual([
+      expect.stringContaining('reads "session" at eventual, and the baseline has strong, in POST /me'),
+    ]);
+  }
+});
+
 test.for([0, 500])("consistency gate: a queue handler's round trips count, after a delay of %i ms", async (delay) => {
   const mailer =
     (steps: number, width = 1): Application =>
@@ -198,7 +220,7 @@ test("consistency gate: a baseline of version 2 needs one update, which keeps it
   const weak = await measure(site("eventual"));
   expect(compareRequests(weak, old, directory).regressions).toEqual([needsUpdate]);
   const updated = baselineWithRequests(old, weak, directory);
-  expect(updated).toMatchObject({ version: 3, ...kept });
+  expect(updated).toMatchObject({ version: 4, ...kept });
   expect(compareRequests(weak, updated, directory)).toEqual({ regressions: [], warnings: [] });
 });
 

@@ -45,12 +45,6 @@ export interface ReplayerParts {
 
 type Accesses = Pick<SavedRequest, "reads" | "writes" | "hasEnqueued">;
 
-/** What a baseline compares. */
-interface Measured {
-  readonly cost: ReturnType<typeof roundTripsOf>;
-  readonly weakReads: ReturnType<typeof weakReadsOf>;
-}
-
 /** What a request did when it was first replayed alone. */
 export type Replayed =
   | {
@@ -58,9 +52,10 @@ export type Replayed =
       /** Its position among the thread's servers. */
       readonly server: number;
       readonly behavior: Behavior;
-      readonly measured: Measured;
+      readonly cost: ReturnType<typeof roundTripsOf>;
+      readonly weakReads: ReturnType<typeof weakReadsOf>;
       /** Of each delivery of its queue messages, and of theirs. */
-      readonly handlers: readonly Measured[];
+      readonly handlerCosts: readonly ReturnType<typeof roundTripsOf>[];
       readonly hasWritten: boolean;
       readonly durationMs: number;
       readonly hasUndeliveredMessage: boolean;
@@ -313,8 +308,9 @@ export class RequestReplayer {
       kind: "replayed",
       server: this.#parts.host.targetsOf(request).indexOf(server),
       behavior: behaviorOf(run, 0),
-      measured: measure(run.steps, run.actors[0] ?? ""),
-      handlers: deliveries.map(({ task }) => measure(run.steps, task.actor)),
+      cost: roundTripsOf(run.steps, run.actors[0] ?? ""),
+      weakReads: weakReadsOf(own),
+      handlerCosts: deliveries.map(({ task }) => roundTripsOf(run.steps, task.actor)),
       hasWritten: locatedCommitsOf(run.steps).length > 0,
       durationMs,
       hasUndeliveredMessage: deliveries.length < messages.length,
@@ -338,10 +334,6 @@ export class RequestReplayer {
     const hasCalled = steps.some(({ task }) => task.action.kind === "call" && task.actor !== "module");
     return hasCalled ? undefined : NO_CALL;
   }
-}
-
-function measure(steps: readonly Step[], actor: string): Measured {
-  return { cost: roundTripsOf(steps, actor), weakReads: weakReadsOf(steps.filter(({ task }) => task.actor === actor)) };
 }
 
 /** With keys as in a recording. */

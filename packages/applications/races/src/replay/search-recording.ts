@@ -70,8 +70,8 @@ function measurementsOf(replayer: RequestReplayer, requests: readonly SavedReque
     const first = replayer.firstReplayOf(request);
     return first.kind === "replayed"
       ? [
-          { route: replayer.nameOf(request), ...first.measured },
-          ...first.handlers.map((it) => ({ route: QUEUE_ROUTE, ...it })),
+          { route: replayer.nameOf(request), cost: first.cost, weakReads: first.weakReads },
+          ...first.handlerCosts.map((cost) => ({ route: QUEUE_ROUTE, cost, weakReads: [] })),
         ]
       : [];
   });

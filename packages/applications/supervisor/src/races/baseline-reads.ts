@@ -1,6 +1,6 @@
 // The reads that a baseline allows to be stale. Any other read must be strong, so that weakening one shows in the diff of that file.
 // A read is identified by its route and its key's first part, so formatting, renaming and moving code change nothing.
-// Timing decides which route fills a cache in memory, so the baseline may list such a read under any route.
+// Timing decides which route fills a cache in memory, so any route that keeps its strong reads of the key may make such a read.
 import { mustExist, sumOf } from "@kvorum/base";
 import type { SavedRead } from "@kvorum/preload/recording";
 import { comparable, placeOf } from "@kvorum/races/reports";
@@ -17,7 +17,17 @@ const STRONG: Level = { level: "strong" };
 
 /** All levels of each route and key that has a weak read. */
 export function baselineReadsOf(reads: readonly SavedRead[]): readonly BaselineRead[] {
-  const listed = groupsOf(reads).filter(hasWeakRead).flat();
+  return entriesOf(groupsOf(reads).filter(hasWeakRead).flat());
+}
+
+/** Of the other routes, for the keys that some route reads weakly. A route that moves to a cache loses one of them. */
+export function strongReadsOf(reads: readonly SavedRead[]): readonly BaselineRead[] {
+  const weakKeys = new Set(baselineReadsOf(reads).map(({ key }) => key));
+  const strong = groupsOf(reads).filter((group) => !hasWeakRead(group));
+  return entriesOf(strong.flat().filter(({ key }) => weakKeys.has(key)));
+}
+
+function entriesOf(listed: readonly SavedRead[]): readonly BaselineRead[] {
   return [...Map.groupBy(listed, (read) => `${idOf(read)}\n${levelText(read)}`)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([, same]) => {
@@ -30,10 +40,18 @@ export function hasWeakRead(reads: readonly Level[]): boolean {
   return reads.some(({ level }) => level !== "strong");
 }
 
-/** One message for each line that has become weaker, with all its routes. */
-export function findWeakenedReads(old: readonly BaselineRead[], reads: readonly SavedRead[]): readonly string[] {
+/**
+ * One message for each line that has become weaker, with all its routes.
+ * @param oldStrong without them, a cache's read cannot be told from a weakened one
+ */
+export function findWeakenedReads(
+  old: readonly BaselineRead[],
+  oldStrong: readonly BaselineRead[] | undefined,
+  reads: readonly SavedRead[],
+): readonly string[] {
   const oldById = Map.groupBy(old, idOf);
-  const weakened = groupsOf(withoutListedCacheReads(old, reads)).flatMap((group) =>
+  const checked = oldStrong === undefined ? reads : withoutListedCacheReads([...old, ...oldStrong], reads);
+  const weakened = groupsOf(checked).flatMap((group) =>
     weakenedAmong(group, oldById.get(idOf(mustExist(group[0], "a read"))) ?? []),
   );
   const byText = Map.groupBy(
@@ -50,17 +68,20 @@ export function findWeakenedReads(old: readonly BaselineRead[], reads: readonly 
 /** An entry of the baseline that other lines still account for does not allow the read of a cache. */
 function withoutListedCacheReads(old: readonly BaselineRead[], reads: readonly SavedRead[]): readonly SavedRead[] {
   const cacheSites = new Set(reads.flatMap(({ isCached, site }) => (isCached ? site : [])));
-  const uncached = baselineReadsOf(reads.filter(({ site }) => !cacheSites.has(site)));
+  const uncached = entriesOf(groupsOf(reads.filter(({ site }) => !cacheSites.has(site))).flat());
   const unused = old.filter(
     (listed) =>
       !uncached.some(
         (it) => idOf(it) === idOf(listed) && levelText(it) === levelText(listed) && it.lines >= listed.lines,
       ),
   );
-  return reads.filter(
-    (read) =>
-      !read.isCached || !unused.some((listed) => listed.key === comparable(read.key) && isAtLeast(read, listed)),
-  );
+  const isAllowed = (read: SavedRead): boolean =>
+    read.isCached === true &&
+    unused.some((listed) => listed.key === read.key && isAtLeast(read, listed)) &&
+    !unused.some((listed) => idOf(listed) === idOf(read) && listed.level === "strong");
+  return groupsOf(reads)
+    .flat()
+    .filter((read) => !isAllowed(read));
 }
 
 /** @param now the reads of one route and key */
