@@ -75,7 +75,9 @@ test("measure: it replaces its calls, and a failure that its function catches st
   });
   const { transactionMs, writeMs, strongReadMs, operations } = rowOf(report, ASIA);
   expect([transactionMs.count, writeMs.count, strongReadMs.count, operations.failed]).toEqual([1, 0, 0, 2]);
-  expect(failuresOf(report)).toEqual([expect.stringMatching(/measurements succeed: 1 operation .* outside any fault/)]);
+  expect(failuresOf(report)).toEqual([
+    expect.stringMatching(/measurements succeed: 1 operation .* outside this run's faults/),
+  ]);
 });
 
 test.for([
@@ -385,7 +387,7 @@ const giveUpAndThrow: WorkloadFunction = async (kv) => {
 test("functions: without a fault, a cancelled call excuses nothing, and the check names it", async () => {
   expect(failuresOf(await run({ workloads: [workload(giveUpAndThrow)] }))).toEqual([
     expect.stringMatching(
-      /20 operations .*TypeError: typo; its KV call at \S*test\.ts:\d+ failed with deadline_exceeded outside any fault/,
+      /20 operations .*TypeError: typo; its KV call at \S*test\.ts:\d+ failed with deadline_exceeded outside this run's faults/,
     ),
   ]);
 });

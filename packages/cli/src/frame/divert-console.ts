@@ -1,16 +1,23 @@
 // Keeps what a script or its application logs from displacing a command's result. With --json, standard output has the document alone,
 // so the console goes to standard error. Otherwise a command may show only its first lines, and keep all of it in a file.
 import { Console } from "node:console";
-import { appendFileSync, existsSync, mkdirSync, rmSync } from "node:fs";
+import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { Writable } from "node:stream";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
+import { CONSOLE_LINES_SHOWN_MAX } from "../limits.ts";
 
 interface ConsoleLog {
   /** It is created by the first line that is not shown. */
   readonly file: string;
   /** Per thread. */
   readonly linesShownMax: number;
+}
+
+interface LoggedConsole extends Disposable {
+  readonly findFile: () => string | undefined;
+  /** Shows the end of the log first, since an application that cannot start prints its reason there. */
+  readonly rethrow: (error: unknown) => never;
 }
 
 type Diversion = "stderr" | ConsoleLog;
@@ -20,7 +27,10 @@ const DIVERSION = "kvorum.consoleDiversion";
 /** Diverts the console until the result is disposed. Workers that start meanwhile are diverted too, if they call `inheritDivertedConsole`. */
 export function divertConsole(diversion: Diversion): Disposable {
   const before = globalThis.console;
-  globalThis.console = diversion === "stderr" ? new Console(process.stderr) : createLoggingConsole(diversion);
+  const diverted = diversion === "stderr" ? new Console(process.stderr) : createLoggingConsole(diversion);
+  // Only the global console has members such as Console and timeStamp.
+  const missing = Object.entries(before).filter(([name]) => !(name in diverted));
+  globalThis.console = Object.assign(diverted, Object.fromEntries(missing));
   setEnvironmentData(DIVERSION, diversion);
   return {
     [Symbol.dispose]: () => {
@@ -39,14 +49,22 @@ export function inheritDivertedConsole(): void {
 }
 
 /** Replaces the log of an earlier command. With --json it changes nothing, since the console is diverted already. */
-export function logConsole(
-  log: ConsoleLog,
-  { json }: { readonly json?: boolean },
-): Disposable & { readonly findFile: () => string | undefined } {
+export function logConsole(log: ConsoleLog, { json }: { readonly json?: boolean }): LoggedConsole {
   ignoringDiskErrors(() => rmSync(log.file, { force: true }));
   const diverted = json ? undefined : divertConsole(log);
+  const findFile = (): string | undefined => (existsSync(log.file) ? log.file : undefined);
   return {
-    findFile: () => (existsSync(log.file) ? log.file : undefined),
+    findFile,
+    rethrow: (error) => {
+      const text = findFile() === undefined ? "" : readFileSync(log.file, "utf8");
+      process.stderr.write(
+        text
+          .split("\n")
+          .slice(-CONSOLE_LINES_SHOWN_MAX - 1)
+          .join("\n"),
+      );
+      throw error;
+    },
     [Symbol.dispose]: () => diverted?.[Symbol.dispose](),
   };
 }

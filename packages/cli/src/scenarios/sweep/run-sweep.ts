@@ -78,7 +78,9 @@ export async function runSweepCommand(context: CliContext, name: string, options
       await using first = new PointRunner(context, { ...shared, seeds: seedsFor(1, range) });
       return (await first.runUnchanged())?.[0];
     };
-    const plan = await planSweep(await withOverrides(loaded, lag), question, { lag, runUnchanged });
+    const plan = await planSweep(await withOverrides(loaded, lag), question, { lag, runUnchanged }).catch(
+      output.rethrow,
+    );
     const seeds = seedsFor(plan.kind === "grid" ? plan.points.length : 1, range);
     const runner = new PointRunner(context, { ...shared, seeds });
     const conclude = async (outcome: Outcome): Promise<Sweep> => {
@@ -110,7 +112,7 @@ export async function runSweepCommand(context: CliContext, name: string, options
           return STOPPED;
         }
         await conclude(STOPPED); // a run that fails does not lose the finished points either
-        throw error;
+        return output.rethrow(error);
       });
     const sweep = await conclude(outcome);
     const hasFailed =

@@ -68,7 +68,7 @@ function describeFailedCall(failure: OperationFailure, ofScript: readonly Failed
   const textOf = ({ place, code }: FailedCall): string => `${place === null ? "" : ` at ${place}`} failed with ${code}`;
   const own = failure.failedCalls.at(-1);
   if (own !== undefined) {
-    return [`its KV call${textOf(own)} outside any fault and its recovery`];
+    return [`its KV call${textOf(own)} outside this run's faults and their recovery`];
   }
   const other = ofScript.findLast(({ endedAtMs }) => endedAtMs <= failure.endedAtMs);
   return other === undefined || other.endedAtMs < failure.intendedAtMs
