@@ -39,14 +39,12 @@ export function comparedPhasesOf({ phases }: Report): readonly PhaseRow[] {
   return recorded.filter(({ name }) => name !== "probe").length > 1 ? recorded : [];
 }
 
-export function mediansTable(report: Report, { hasLagP99 } = { hasLagP99: true }): MediansTable {
-  const metrics = mediansOf(report).flatMap((it) =>
-    hasLagP99 && it.name === "replicationLagMs.p50" ? [it, LAG_P99] : it,
-  );
+export function mediansTable(report: Report): MediansTable {
+  const medians = mediansOf(report);
   const phases = comparedPhasesOf(report).map(({ name }) => name);
   const byPhase = report.regions
     .flatMap(({ region }) =>
-      metrics.map(({ name, heading }) => ({
+      medians.map(({ name, heading }) => ({
         labels: [region, heading],
         results: phases.map((phase) => findResult(report, name, { region, phase })),
       })),
@@ -54,9 +52,11 @@ export function mediansTable(report: Report, { hasLagP99 } = { hasLagP99: true }
     .filter(({ results }) =>
       results.some((it) => it !== undefined && (it.high > 0 || !it.name.startsWith("operations."))),
     );
-  if (phases.length > 1 && byPhase.filter(({ labels }) => labels[1] !== LAG_P99.heading).length <= PHASE_ROWS_MAX) {
+  if (phases.length > 1 && byPhase.length <= PHASE_ROWS_MAX) {
     return { head: ["medians by phase", "", ...phases], rows: byPhase, note: noiseNote(report, byPhase) };
   }
+  // Here it is a column. By phase it would add a row per region, so only the details have it.
+  const metrics = medians.flatMap((it) => (it.name === "replicationLagMs.p50" ? [it, LAG_P99] : it));
   const rows = report.regions
     .map(({ region }) => ({
       labels: [region],

@@ -30,10 +30,9 @@ test("formatReportTable: a single phase has a row per region, with units, and a 
   );
 });
 
-test("formatReportTable: the p99 of the lag stands beside its median, also by phase", () => {
+test("formatReportTable: the p99 of the lag stands beside its median", () => {
   const replicationLagMs = { ...SINGAPORE.writeMs, p50: 112, p99: 987 };
   expect(briefOf({ phases: [], regions: [{ ...SINGAPORE, replicationLagMs }] })).toMatch(/ p99 .* 112 ms +987 ms /s);
-  expect(briefOf({ checks: [] })).toMatch(/replication lag .*\n +lag p99 +\d/);
 });
 
 test("formatReportTable: a range from sampling or from missing data is shown, in a readable unit", () => {

@@ -40,22 +40,11 @@ interface Look {
 }
 
 /** The results, then the checks, without a trailing line break. The verdict is printed separately, last. */
-export function formatReportTable(report: Report, options: ReportTableOptions): string {
-  const full = textOf(report, options, { hasLagP99: true });
-  // The p99 of the lag is left to the details only if that makes the rest fit the screen.
-  const texts = options.details ? [] : [full, textOf(report, options, { hasLagP99: false })];
-  return texts.find(fitsScreen) ?? full;
-}
-
-function fitsScreen(text: string): boolean {
-  return text.split("\n").length <= BRIEF_LINES_MAX;
-}
-
-function textOf(report: Report, { color, width, details }: ReportTableOptions, table: { hasLagP99: boolean }): string {
+export function formatReportTable(report: Report, { color, width, details }: ReportTableOptions): string {
   const look = { paint: paintFor({ color }), columns: Math.max(WRAP_COLUMNS_MIN, width) };
   const painted = (style: Style, texts: readonly string[]): readonly string[] =>
     texts.flatMap((text) => wrap(text, look.columns)).map((line) => look.paint(style, line));
-  const { head, rows, note } = mediansTable(report, table);
+  const { head, rows, note } = mediansTable(report);
   const cells = rows.map(({ labels: [region = "", ...labels], results }, i) => [
     region === rows[i - 1]?.labels[0] ? "" : region,
     ...labels,
@@ -84,7 +73,7 @@ function textOf(report: Report, { color, width, details }: ReportTableOptions, t
       .map((lines) => lines.join("\n"))
       .join("\n\n");
   const text = textWith(checkLines(report, details ? "none" : "built-in", look));
-  return details || fitsScreen(text) ? text : textWith(checkLines(report, "all", look));
+  return details || text.split("\n").length <= BRIEF_LINES_MAX ? text : textWith(checkLines(report, "all", look));
 }
 
 /** One line, without its break: whether the run did what its scenario expects. */
