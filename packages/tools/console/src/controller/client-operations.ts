@@ -6,7 +6,7 @@ import { type Acknowledgement, indexOf } from "@kvorum/scenario";
 import type { KvCommitResult } from "@kvorum/sdk";
 import type { KeyVersion } from "../protocol/key-version.ts";
 import type { ActionEnd, ActionOutcome, Event, Leg } from "../protocol/update.ts";
-import type { Reader, UserAction } from "../protocol/user-action.ts";
+import type { ClientName, Reader, UserAction } from "../protocol/user-action.ts";
 import type { Clients } from "./clients.ts";
 import type { Latencies } from "./latencies.ts";
 import { OPERATION_MS_MAX } from "./limits.ts";
@@ -17,6 +17,8 @@ import type { WriteTracer } from "./write-tracer.ts";
 export type ClientAction = Extract<UserAction, { readonly client: unknown }>;
 type WriteAct = Extract<ClientAction, { readonly kind: "set" | "delete" | "enqueue" }>;
 type ReadAct = Extract<ClientAction, { readonly kind: "get" }>;
+
+const CLIENT_NAMES: Readonly<Record<ClientName, string>> = { a: "client a", b: "client b" };
 
 export interface ClientOperationsOptions {
   readonly cluster: Cluster;
@@ -47,6 +49,10 @@ export class ClientOperations {
       return this.#call(id, act, kv);
     };
     return await this.#use(act, call).catch((error) => endOf(failedOutcome(error), { fromMs, toMs: this.#nowMs }));
+  }
+
+  async closeClients(): Promise<void> {
+    await this.#options.clients.close(Object.values(CLIENT_NAMES));
   }
 
   async #call(id: number, act: ClientAction, kv: ClusterKv): Promise<ActionEnd> {
@@ -133,7 +139,7 @@ export class ClientOperations {
   }
 
   #use<T>({ client, region }: Omit<Reader, "consistency">, work: (kv: ClusterKv) => Promise<T>): Promise<T> {
-    return this.#options.clients.use({ name: `client ${client}`, region, timeoutMs: OPERATION_MS_MAX }, work);
+    return this.#options.clients.use({ name: CLIENT_NAMES[client], region, timeoutMs: OPERATION_MS_MAX }, work);
   }
 
   get #nowMs(): number {

@@ -49,9 +49,12 @@ export class Clients {
     }
   }
 
-  async close(): Promise<void> {
-    const clients = [...this.#byName.values()];
-    this.#byName.clear();
+  /** Closes those clients, or all. The next use of a name opens a client with a new session. */
+  async close(names: readonly string[] = [...this.#byName.keys()]): Promise<void> {
+    const clients = names.flatMap((name) => this.#byName.get(name) ?? []);
+    for (const name of names) {
+      this.#byName.delete(name);
+    }
     await Promise.all(clients.map(closeOne));
   }
 

@@ -147,6 +147,9 @@ export class ClusterController {
     }
     const parts = { cluster: this.#cluster, clients: this.#clients };
     switch (act.kind) {
+      case "new_sessions":
+        await this.#operations.closeClients();
+        return { kind: "done" };
       case "watch":
         this.#watched = act.key === null ? null : new WatchedKey({ ...parts, key: act.key });
         return { kind: "done" };

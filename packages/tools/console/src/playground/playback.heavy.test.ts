@@ -52,6 +52,7 @@ const RECORDING: readonly (readonly [number, UserAction])[] = [
   [15_000, inflict({ kind: "kill", datacenters: at("us-east4-c") })],
   [15_500, inflict({ kind: "restart", datacenters: at("us-east4-c"), stopFirst: false })],
   [16_000, inflict({ kind: "failover", to: parseRegion(FRANKFURT), force: false })],
+  [18_000, { kind: "new_sessions" }],
   [19_000, set("cart", "two")],
 ];
 const END_MS = 30_000;

@@ -15,6 +15,7 @@ export const userActionSchema: z.ZodType<UserAction> = z.discriminatedUnion("kin
   z.strictObject({ kind: z.literal("get"), ...reader.shape, key: text }),
   z.strictObject({ kind: z.literal("enqueue"), ...client, value: text }),
   z.strictObject({ kind: z.literal("listen"), ...client }),
+  z.strictObject({ kind: z.literal("new_sessions") }),
   z.strictObject({ kind: z.literal("watch"), key: text.nullable() }),
   z.strictObject({ kind: z.literal("fault"), action: fault }),
   z.strictObject({ kind: z.literal("run"), scenario: text }),

@@ -28,6 +28,8 @@ export type UserAction =
   /** Enqueues a message. The other client receives messages after `listen`. */
   | { readonly kind: "enqueue"; readonly client: ClientName; readonly region: string; readonly value: string }
   | { readonly kind: "listen"; readonly client: ClientName; readonly region: string }
+  /** Closes both clients, so that their next operations start new sessions. */
+  | { readonly kind: "new_sessions" }
   /** Makes the scene show this key's value in every region; null: no key. */
   | { readonly kind: "watch"; readonly key: string | null }
   /** Also failovers, planned and forced. */

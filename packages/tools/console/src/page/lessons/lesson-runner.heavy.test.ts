@@ -76,6 +76,13 @@ test.for(["Frankfurt,Tokyo,Paris", "Frankfurt,Paris"])(
   },
 );
 
+test("lesson: a session that an earlier lesson lost does not affect it", async () => {
+  await using playback = await openPlayback({ topology: "deploy", speed: 1, isPlaying: true });
+  await playThrough(new LessonRunner(LOST_REGION, playback.model));
+  const { came, end } = await playThrough(new LessonRunner(OWN_WRITES, playback.model));
+  expect(ANSWERS).toContainEqual([OWN_WRITES.title, end.kind, ...came]);
+});
+
 test("lesson: the time of replication does not depend on the speed, even if it is raised within the step", async () => {
   const timesMs = [];
   for (const speed of [1, 50]) {

@@ -139,6 +139,8 @@ export class LessonRunner {
     }
     this.#runTime(this.#speed);
     healCluster(this.#model);
+    // A session from before the lesson may have seen a write that a forced failover discarded.
+    this.#model.act({ kind: "new_sessions" });
     this.#model.act({ kind: "watch", key: this.lesson.key });
     // The scene at hand may be from before a failover that has just ended.
     const earlier = this.#model.scene.peek();
