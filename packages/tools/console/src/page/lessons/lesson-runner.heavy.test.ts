@@ -192,6 +192,28 @@ test("lesson: after a rewind it reports the rewind instead of explaining undone 
   expect(end).toMatchObject({ kind: "stuck", why: expect.stringContaining("was rewound") });
 });
 
+test("lesson: a result is withdrawn by a rewind to before it, and returns with its replay", async () => {
+  await using playback = await openPlayback({ topology: "deploy", speed: 1, isPlaying: true });
+  const { model } = playback;
+  const play = new LessonRunner(STALE_READ, model);
+  const question = await readersTurn(play, null);
+  play.answer(null);
+  const result = await readersTurn(play, question);
+  const endMs = model.time.value?.atMs ?? 0;
+  const writtenAtMs = model.records.value.find(({ act }) => act.kind === "set")?.atMs ?? 0;
+  const stageAt = async (atMs: number): Promise<Stage> => {
+    model.send({ kind: "go", atMs });
+    const isThere = () => Math.abs((model.time.value?.atMs ?? 0) - atMs) < 0.1 && model.time.value?.way === undefined;
+    await found(() => isThere() || null, AbortSignal.timeout(TIMEOUT_MS));
+    return play.stage.value;
+  };
+  model.send({ kind: "speed", speed: 0 });
+  const rewound = { kind: "stuck", why: expect.stringContaining("was rewound") };
+  expect(await stageAt(writtenAtMs - 1)).toEqual(rewound);
+  expect(await stageAt(writtenAtMs + 0.5)).toEqual(rewound);
+  expect(await stageAt(endMs)).toBe(result);
+});
+
 test("lesson: cannot run on a single-region cluster, and says why", async () => {
   await using channel = await openTestChannel("local");
   const { end } = await playThrough(new LessonRunner(STALE_READ, new Model(channel)));

@@ -26,9 +26,12 @@ export type Stage =
       readonly step: Step;
       readonly chosen: number | null;
       readonly explanation: Explanation;
+      readonly isRewound: () => boolean;
     }
   | { readonly kind: "over"; readonly description: readonly string[] }
   | { readonly kind: "stuck"; readonly why: string };
+
+const REWOUND: Stage = { kind: "stuck", why: TIME_REWOUND };
 
 export interface LessonRunnerOptions {
   /** The lesson begins when it resolves. */
@@ -41,7 +44,11 @@ export class LessonRunner {
   readonly lesson: Lesson;
   /** The zero-based index of the current step. */
   readonly position: ReadonlySignal<number> = computed(() => this.#saved.value?.position ?? 0);
-  readonly stage: ReadonlySignal<Stage>;
+  /** An explanation is withdrawn while time is rewound to before its results, and returns with them. */
+  readonly stage: ReadonlySignal<Stage> = computed(() => {
+    const stage = this.#stage.value;
+    return stage.kind === "explanation" && stage.isRewound() ? REWOUND : stage;
+  });
   /** Null while the cluster is being healed. */
   readonly #saved = signal<LessonProgress | null>(null);
   readonly #progress = computed(() =>
@@ -62,7 +69,6 @@ export class LessonRunner {
   constructor(lesson: Lesson, model: Model, { inOrder, saved = null }: LessonRunnerOptions = {}) {
     this.lesson = lesson;
     this.#model = model;
-    this.stage = this.#stage;
     // The speed in a link may be that of a step.
     this.#userSpeed = saved === null ? model.time.peek()?.speed || model.resumeSpeed.peek() : 1;
     this.#speed = Math.min(1, this.#userSpeed);
@@ -162,7 +168,14 @@ export class LessonRunner {
       await this.#act(step, answer.chosen, seen);
     }
     this.#reportedAtMs = seen.nowMs;
-    await this.#show({ kind: "explanation", step, chosen: answer.chosen, explanation: step.narration(seen) });
+    const explanation = step.narration(seen);
+    await this.#show({
+      kind: "explanation",
+      step,
+      chosen: answer.chosen,
+      explanation,
+      isRewound: seen.watchForRewind(),
+    });
   }
 
   /** @returns the user's answer */

@@ -4,6 +4,7 @@ import type { ReadonlySignal } from "@preact/signals";
 import type { LessonProgress } from "../../protocol/saved-lesson.ts";
 import type { SceneDatacenter } from "../../protocol/scene.ts";
 import type { ActionOutcome, Event } from "../../protocol/update.ts";
+import { findRecord } from "../clients/await-action.ts";
 import { labelOfRead } from "../labels/data-labels.ts";
 import type { ActionRecord, Model } from "../model.ts";
 import type { LessonRegions } from "./lesson-regions.ts";
@@ -92,6 +93,15 @@ export class Observations {
   get isRemembered(): boolean {
     const known = new Set(this.#model.records.value.map(({ id }) => id));
     return Object.values(this.#progress.peek().actionIds).every((id) => known.has(id));
+  }
+
+  /** @returns a check that is true while a rewind has undone a result that the lesson has now */
+  watchForRewind(): () => boolean {
+    const ids = Object.values(this.#progress.peek().actionIds);
+    const results = this.#model.records.peek().filter(({ id, ended }) => ids.includes(id) && ended !== null);
+    // By time too, since an action after a rewind may reuse an id.
+    const isKept = ({ id, ended }: ActionRecord): boolean => findRecord(this.#model, id)?.ended?.atMs === ended?.atMs;
+    return () => !results.every(isKept) && this.isTimeVirtual;
   }
 
   isEnded(name: string): boolean {
