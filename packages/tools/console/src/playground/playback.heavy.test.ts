@@ -184,6 +184,24 @@ test("playback: a new action after a rewind starts a new timeline", async () => 
   expect(values).toEqual(["another"]);
 });
 
+test("playback: a write while a replay plays discards the recorded actions that are still ahead", async () => {
+  const acts = [
+    { id: 1, atMs: 500, act: set("cart", "one") },
+    { id: 2, atMs: 4_000, act: set("cart", "two") },
+  ];
+  const { machine, send, until, published } = await createMachine({ acts, atMs: 5_000 });
+  published.length = 0;
+  await send({ kind: "go", atMs: 0 });
+  machine.send({ kind: "speed", speed: 1 });
+  await until(({ atMs }) => atMs > 1_000);
+  machine.send({ kind: "act", act: set("cart", "another") });
+  expect(await until(({ atMs }) => atMs > 5_000)).toMatchObject({ speed: 1 });
+  const values = eventsOf(published).flatMap((event) =>
+    event.kind === "ended" && event.outcome.kind === "written" ? [event.outcome.version.value] : [],
+  );
+  expect(values).toEqual(["one", "another"]);
+});
+
 test("playback: a rewind starts with a new world update, and includes in-flight messages", async () => {
   const { send, published } = await createMachine();
   await send({ kind: "go", atMs: 3_000 });
