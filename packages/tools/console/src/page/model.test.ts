@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import type { Update } from "../protocol/update.ts";
 import { answerText } from "./clients/answer-text.ts";
 import { Model } from "./model.ts";
+import { TOPOLOGY } from "./testing/staged-updates.ts";
 
 test("model: the loss of the connection ends the actions in flight, and leaves a write's outcome unknown", () => {
   let publish = (_: readonly Update[]) => {};
@@ -22,7 +23,7 @@ test("model: the loss of the connection ends the actions in flight, and leaves a
     { kind: "event", event: { kind: "acted", id: 2, atMs: 200, act: { kind: "set", ...call, value: "hola" } } },
     { kind: "event", event: { kind: "acted", id: 3, atMs: 300, act: { kind: "get", ...call, consistency: "strong" } } },
   ]);
-  const headlines = () => model.records.value.map((record) => answerText(record, model.history).headline);
+  const headlines = () => model.records.value.map((record) => answerText(record, model.history, TOPOLOGY).headline);
   expect(headlines()).toEqual(["Saved in 20 ms", "Saving…", "Reading…"]);
 
   publish([{ kind: "disconnected", connection: "lost" }]);

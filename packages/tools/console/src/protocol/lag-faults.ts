@@ -1,6 +1,8 @@
 // The `lag` faults of a scene, as the list of active faults and the timeline name them.
+
 import { formatExactMs } from "@kvorum/base";
-import { type InjectedLag, placeOf } from "@kvorum/wan";
+import type { InjectedLag } from "@kvorum/wan";
+import { distinctNameOf } from "./region-names.ts";
 import type { Scene, SceneDatacenter } from "./scene.ts";
 
 export interface LagFault {
@@ -9,12 +11,13 @@ export interface LagFault {
 }
 
 /** One for a region if all its datacenters that answer report the same lag, and otherwise one per datacenter. */
-export function lagFaultsOf({ datacenters, primaryRegion }: Scene): readonly LagFault[] {
+export function lagFaultsOf(scene: Scene): readonly LagFault[] {
+  const { datacenters, primaryRegion } = scene;
   return [...Map.groupBy(datacenters, ({ region }) => region)].flatMap(([region, own]) => {
     const answering = own.filter(({ lagEntries }) => lagEntries !== null);
     const lag = answering[0]?.lag;
     const faults = answering.every((one) => one.lag === lag)
-      ? faultAt(placeOf(region), lag, own)
+      ? faultAt(distinctNameOf(scene, region), lag, own)
       : answering.flatMap((one) => faultAt(one.datacenter, one.lag, [one]));
     // The primary region's fault is listed too, because it takes effect again after a failover.
     return region === primaryRegion

@@ -1,6 +1,7 @@
 // Describes the outcome of a client operation.
+
 import { formatCount, formatRoughMs } from "@kvorum/base";
-import { placeOf } from "@kvorum/wan";
+import { type ClusterRegions, distinctNameOf } from "../../protocol/region-names.ts";
 import type { ActionOutcome } from "../../protocol/update.ts";
 import {
   type LabelledRead,
@@ -23,7 +24,7 @@ export interface AnswerText {
 
 const LOST_TEXT = "A forced failover discarded it.";
 
-export function answerText(record: ActionRecord, history: History): AnswerText {
+export function answerText(record: ActionRecord, history: History, cluster: ClusterRegions): AnswerText {
   const { act, ended } = record;
   if (ended === null) {
     return {
@@ -35,7 +36,7 @@ export function answerText(record: ActionRecord, history: History): AnswerText {
   const took = formatRoughMs(ended.tookMs);
   const read = labelOfRead(record, history);
   if (outcome.kind === "read" && read !== null) {
-    const line = `${outcome.datacenter} in ${placeOf(outcome.region)} answered.`;
+    const line = `${outcome.datacenter} in ${distinctNameOf(cluster, outcome.region)} answered.`;
     return {
       label: read.label,
       headline: `Read in ${took}`,

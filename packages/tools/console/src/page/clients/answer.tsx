@@ -1,7 +1,7 @@
 // A client's last response: the result, the serving node and the path.
 
 import { formatRoughMs } from "@kvorum/base";
-import { placeOf } from "@kvorum/wan";
+import { type ClusterRegions, distinctNameOf } from "../../protocol/region-names.ts";
 import type { Leg } from "../../protocol/update.ts";
 import type { ActionRecord, History } from "../model.ts";
 import { FailureMessage } from "../shell/failure-message.tsx";
@@ -17,8 +17,14 @@ const MARKS: Readonly<Record<AnswerText["label"], string>> = {
   failed: "✕",
 };
 
-export function Answer({ record, history }: { readonly record: ActionRecord; readonly history: History }) {
-  const { label, headline, value, warning, line } = answerText(record, history);
+interface AnswerProps {
+  readonly record: ActionRecord;
+  readonly history: History;
+  readonly cluster: ClusterRegions;
+}
+
+export function Answer({ record, history, cluster }: AnswerProps) {
+  const { label, headline, value, warning, line } = answerText(record, history, cluster);
   const { act, ended, legs = [] } = record;
   return (
     <div class={`clients-answer clients-${label}`}>
@@ -34,7 +40,7 @@ export function Answer({ record, history }: { readonly record: ActionRecord; rea
         )}{" "}
         {"region" in act ? (
           <small>
-            {act.kind === "get" ? `${act.consistency}, ` : ""}in {placeOf(act.region)}
+            {act.kind === "get" ? `${act.consistency}, ` : ""}in {distinctNameOf(cluster, act.region)}
             {"key" in act ? (
               <>
                 , key <code>{act.key}</code>
@@ -51,27 +57,28 @@ export function Answer({ record, history }: { readonly record: ActionRecord; rea
       {line === undefined ? null : <p>{line}</p>}
       {ended?.outcome.kind === "failed" ? <FailureMessage failure={ended.outcome} /> : null}
       {legs.length === 0 || ended === null ? null : (
-        <Legs legs={legs} fromMs={ended.atMs - ended.tookMs} tookMs={ended.tookMs} />
+        <Legs cluster={cluster} legs={legs} fromMs={ended.atMs - ended.tookMs} tookMs={ended.tookMs} />
       )}
     </div>
   );
 }
 
 interface LegsProps {
+  readonly cluster: ClusterRegions;
   readonly legs: readonly Leg[];
   readonly fromMs: number;
   readonly tookMs: number;
 }
 
 /** Draws each leg at its position within the total duration. */
-function Legs({ legs, fromMs, tookMs }: LegsProps) {
+function Legs({ cluster, legs, fromMs, tookMs }: LegsProps) {
   const share = (durationMs: number): string => `${Math.min(100, (100 * durationMs) / Math.max(tookMs, 0.01))}%`;
   return (
     <ol class="clients-legs" aria-label="Path of the operation">
       {legs.map((leg) => (
         <li key={`${leg.sentAtMs} ${leg.from} ${leg.to} ${leg.what}`}>
           <span class="clients-leg-ends">
-            {placeOf(leg.from)} → {placeOf(leg.to)}
+            {distinctNameOf(cluster, leg.from)} → {distinctNameOf(cluster, leg.to)}
           </span>
           <span class="clients-leg-what">{leg.what}</span>
           <span class="clients-leg-ms">{formatRoughMs(leg.arrivedAtMs - leg.sentAtMs)}</span>

@@ -1,8 +1,9 @@
 // The card of one client: its region, the value to write, and its read options.
-import { clientRegionsOf, placeOf, type Topology } from "@kvorum/wan";
+
+import { clientRegionsOf, type Topology } from "@kvorum/wan";
 import type { Signal } from "@preact/signals";
+import { distinctNameOf, isSecondInPlace } from "../../protocol/region-names.ts";
 import type { ClientName, ReadLevel } from "../../protocol/user-action.ts";
-import { isSecondInPlace } from "../labels/place-labels.ts";
 import type { ActionRecord, History } from "../model.ts";
 import { Answer } from "./answer.tsx";
 
@@ -57,7 +58,7 @@ export function ClientCard(props: ClientCardProps) {
           >
             {offered.map((one) => (
               <option key={one} value={one}>
-                {placeOf(one)}
+                {distinctNameOf(topology, one)}
               </option>
             ))}
           </select>
@@ -76,7 +77,7 @@ export function ClientCard(props: ClientCardProps) {
       <WriteForm {...props} />
       <ReadForm {...props} />
       {last === null ? <OptionHints /> : null}
-      <div role="status">{last === null ? null : <Answer record={last} history={history} />}</div>
+      <div role="status">{last === null ? null : <Answer record={last} history={history} cluster={topology} />}</div>
     </section>
   );
 }

@@ -1,5 +1,5 @@
 // Formats times and places.
-import { placeOf, type Topology } from "@kvorum/wan";
+import { type ClusterRegions, distinctNameOf } from "../../protocol/region-names.ts";
 
 /** Time since the start: 0:07.25. */
 export function formatTime(atMs: number): string {
@@ -9,9 +9,9 @@ export function formatTime(atMs: number): string {
 }
 
 /** Replaces region ids in a message with display names. Datacenters keep their ids, as on the map. */
-export function formatPlaces(text: string, { regions }: Pick<Topology, "regions">): string {
-  return regions.reduce(
-    (said, { region }) => said.replaceAll(new RegExp(`\\b${region}\\b(?!-)`, "g"), placeOf(region)),
+export function formatPlaces(text: string, cluster: ClusterRegions): string {
+  return cluster.regions.reduce(
+    (said, { region }) => said.replaceAll(new RegExp(`\\b${region}\\b(?!-)`, "g"), distinctNameOf(cluster, region)),
     text,
   );
 }

@@ -1,5 +1,5 @@
 // The current value of one key in every region.
-import { placeOf } from "@kvorum/wan";
+import { distinctNameOf } from "../../protocol/region-names.ts";
 import { labelOfWatched } from "../labels/data-labels.ts";
 import type { Model } from "../model.ts";
 import "./clients.css";
@@ -8,8 +8,9 @@ const WITHOUT_VALUE = { pending: "asking…", silent: "no answer" } as const;
 const NOTES = { current: "", stale: " stale", lost: " lost", unknown: " unconfirmed" } as const;
 
 export function WatchedRow({ model }: { readonly model: Model }) {
-  const watched = model.scene.value?.watched ?? null;
-  if (watched === null) {
+  const scene = model.scene.value;
+  const watched = scene?.watched ?? null;
+  if (scene === null || watched === null) {
     return null;
   }
   return (
@@ -22,7 +23,7 @@ export function WatchedRow({ model }: { readonly model: Model }) {
           if (typeof version === "string") {
             return (
               <div key={region} class={`clients-${version}`}>
-                <dt>{placeOf(region)}</dt>
+                <dt>{distinctNameOf(scene, region)}</dt>
                 <dd>
                   <em>{WITHOUT_VALUE[version]}</em>
                 </dd>
@@ -32,7 +33,7 @@ export function WatchedRow({ model }: { readonly model: Model }) {
           const label = labelOfWatched(version, watched, model.history);
           return (
             <div key={region} class={`clients-${label}`}>
-              <dt>{placeOf(region)}</dt>
+              <dt>{distinctNameOf(scene, region)}</dt>
               <dd>
                 {version.value ?? <em>not found</em>}
                 <small>{NOTES[label]}</small>

@@ -33,7 +33,7 @@ export function FaultCard({ target, opener, scene, topology, inflict, onClose }:
     inflict(choice.action);
     onClose();
   };
-  const name = targetName(target);
+  const name = targetName(target, scene);
   return (
     <div
       ref={card}

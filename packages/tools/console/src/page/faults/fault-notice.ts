@@ -1,7 +1,8 @@
 // The notices about faults injected from the console: the progress or the error of the latest one, and the writes that a failover lost.
+
 import { formatCount } from "@kvorum/base";
 import type { FaultAction } from "@kvorum/cluster";
-import { placeOf } from "@kvorum/wan";
+import { distinctNameOf } from "../../protocol/region-names.ts";
 import { type Scene, votersOf } from "../../protocol/scene.ts";
 import type { Event, Failure } from "../../protocol/update.ts";
 import { failureText } from "../labels/failure-text.ts";
@@ -60,13 +61,13 @@ function resultNotice({ id, act, ended }: ActionRecord, { events, scene }: Past)
   if (action.kind !== "failover") {
     return null;
   }
-  const region = placeOf(action.to);
+  const region = distinctNameOf(scene, action.to);
   if (ended === null) {
     return { id, severity: "waiting", description: `Failing over to ${region}…` };
   }
   const isPrimary =
     ended.outcome.kind === "failed_over" && ended.outcome.epoch === scene.epoch && action.to === scene.primaryRegion;
-  const description = `The failover to ${region} lost nothing.${describeFewVoters(action.to, votersOf(scene).length)}`;
+  const description = `The failover to ${region} lost nothing.${describeFewVoters(region, votersOf(scene).length)}`;
   return isPrimary ? { id, severity: "good", description } : null;
 }
 
@@ -75,35 +76,35 @@ function describeFailure(
   failure: Failure,
   scene: Scene,
 ): Pick<FaultNotice, "description" | "details"> {
-  const failed = `${describeAction(action)} failed`;
+  const failed = `${describeAction(action, scene)} failed`;
   if (action.kind !== "failover" || !REFUSAL_CODES.includes(failure.code)) {
     const { sentence, details } = failureText(failure);
     return { description: `${failed}: ${sentence}`, details };
   }
   if (action.force && action.primaryDown !== true && scene.isLeaseOff) {
-    const primary = placeOf(scene.primaryRegion);
+    const primary = distinctNameOf(scene, scene.primaryRegion);
     return { description: `${failed}. Without a region lease, ${primary} could still be serving. Kill it first.` };
   }
   return { description: `${failed}. ${describeNeeds(action, scene)}`, details: failure.message };
 }
 
-function describeAction(action: FaultAction): string {
+function describeAction(action: FaultAction, scene: Scene): string {
   if (action.kind === "failover") {
-    return `The ${action.force ? "forced" : "planned"} failover to ${placeOf(action.to)}`;
+    return `The ${action.force ? "forced" : "planned"} failover to ${distinctNameOf(scene, action.to)}`;
   }
   const places = "datacenters" in action ? action.datacenters : "b" in action ? [action.a, action.b] : [];
-  const names = places.flatMap((place) => (place === null ? [] : placeOf(place)));
+  const names = places.flatMap((place) => (place === null ? [] : distinctNameOf(scene, place)));
   return `The action “${action.kind}”${names.length === 0 ? "" : ` on ${names.join(", ")}`}`;
 }
 
-function describeNeeds({ to, force }: Failover, { primaryRegion }: Scene): string {
-  const [source, target] = [primaryRegion, to].map(placeOf);
+function describeNeeds({ to, force }: Failover, scene: Scene): string {
+  const [source, target] = [scene.primaryRegion, to].map((region) => distinctNameOf(scene, region));
   return force
     ? `It needs ${source} to be down or cut off, and ${target} to reach a majority of the regions.`
     : `It needs a leader in ${source} that reaches ${target}. Heal the faults, or force the failover.`;
 }
 
-function lossNotice({ id, atMs, act, ended }: ActionRecord, { records, events }: Past): FaultNotice | null {
+function lossNotice({ id, atMs, act, ended }: ActionRecord, { records, events, scene }: Past): FaultNotice | null {
   const lost = ended?.outcome.kind === "failed_over" ? ended.outcome.lost : null;
   if (lost === null || lost.commits === 0 || act.kind !== "fault" || act.action.kind !== "failover") {
     return null;
@@ -117,7 +118,7 @@ function lossNotice({ id, atMs, act, ended }: ActionRecord, { records, events }:
   return {
     id,
     severity: "bad",
-    description: `${placeOf(act.action.to)} took over by force. ${cost}`,
+    description: `${distinctNameOf(scene, act.action.to)} took over by force. ${cost}`,
     lost: { known, others: commits === null ? null : commits - known.length, branches: branchesSince(events, atMs) },
   };
 }

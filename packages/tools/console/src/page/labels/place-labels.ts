@@ -1,8 +1,8 @@
 // Labels for regions and datacenters on the map and in its table.
 
 import { formatCount, formatList, formatRoughMs } from "@kvorum/base";
-import { placeOf, type Topology } from "@kvorum/wan";
 import { describeLag } from "../../protocol/lag-faults.ts";
+import { distinctNameOf } from "../../protocol/region-names.ts";
 import {
   isStarting,
   type Role,
@@ -104,16 +104,6 @@ function replicationOf({ ageMs, lagMs, delay, isInOldEpoch }: SceneRegion): Behi
   return following(lagMs === undefined && ageMs < 1 ? "no backlog" : amount);
 }
 
-/** A region's city, or its code if another region is in the same city. */
-export function distinctNameOf(topology: Topology, region: string): string {
-  return isSecondInPlace(topology, region) ? region : placeOf(region);
-}
-
-/** Whether a client-only region is another cloud's region in a city that has datacenters. */
-export function isSecondInPlace({ regions }: Topology, region: string): boolean {
-  return regions.some((one) => one.region !== region && placeOf(one.region) === placeOf(region));
-}
-
 /** A one-sentence summary of the cluster: the primary region and its followers. */
 export function headlineOf(scene: Scene | null): string {
   if (scene === null) {
@@ -122,7 +112,7 @@ export function headlineOf(scene: Scene | null): string {
   if (isStarting(scene)) {
     return "The cluster is starting…";
   }
-  const primary = placeOf(scene.primaryRegion);
+  const primary = distinctNameOf(scene, scene.primaryRegion);
   if (scene.leader === null && hasSilentVoter(scene)) {
     return `No leader is known: a voter in ${primary} does not answer.`;
   }
@@ -136,7 +126,8 @@ export function headlineOf(scene: Scene | null): string {
     scene.regions.map(({ region }) => region),
     (region) => behindOf(scene, region).group ?? "none",
   );
-  const namesOf = (regions: readonly string[]): string => formatList(regions.map(placeOf));
+  const namesOf = (regions: readonly string[]): string =>
+    formatList(regions.map((region) => distinctNameOf(scene, region)));
   const clausesOf = (group: keyof typeof GROUP_VERBS): readonly string[] => {
     const regions = groups[group];
     return regions === undefined ? [] : [`${namesOf(regions)} ${GROUP_VERBS[group][regions.length === 1 ? 0 : 1]}`];

@@ -1,7 +1,7 @@
 // Picks the primary, a near and a far region of the current cluster for a lesson.
+import { distinctNameOf } from "../../protocol/region-names.ts";
 import { regionsByDistance } from "../../protocol/round-trips.ts";
 import type { ClusterInstance } from "../../protocol/update.ts";
-import { distinctNameOf } from "../labels/place-labels.ts";
 
 export interface LessonRegion {
   readonly region: string;

@@ -1,6 +1,7 @@
 // What a lesson has observed on the cluster since it began. All its measurements come from here.
 
 import type { ReadonlySignal } from "@preact/signals";
+import { distinctNameOf } from "../../protocol/region-names.ts";
 import type { LessonProgress } from "../../protocol/saved-lesson.ts";
 import type { SceneDatacenter } from "../../protocol/scene.ts";
 import type { ActionOutcome, Event } from "../../protocol/update.ts";
@@ -55,6 +56,10 @@ export class Observations {
   /** Since the lesson began. */
   get events(): readonly Event[] {
     return this.#model.events.value.filter(({ atMs }) => atMs >= this.#progress.peek().sinceMs);
+  }
+
+  nameOf(region: string): string {
+    return distinctNameOf(this.#model.world.value?.topology ?? { regions: [] }, region);
   }
 
   /** The current result of an eventual read of the lesson's key in a region; null if absent or unreachable. */

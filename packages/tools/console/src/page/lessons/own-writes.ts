@@ -1,7 +1,6 @@
 // Lesson: how an eventual read misses the client's own write, and how a session prevents it.
 
 import { formatRoughMs } from "@kvorum/base";
-import { placeOf } from "@kvorum/wan";
 import type { Lesson, Step } from "./lesson.ts";
 import { inject, untilEverywhere, write, writeThenRead } from "./moves.ts";
 import type { Observations } from "./observations.ts";
@@ -128,7 +127,7 @@ function session({ cast: { near } }: Observations): Step {
         description: [
           answer === null
             ? `This time there was no answer within ${formatRoughMs(sessionMs)}.`
-            : `*${answer.value ?? "nothing"}*, after *${formatRoughMs(sessionMs)}*, from ${placeOf(answer.region)}. Without the session it had been ${formatRoughMs(lookMs)}.`,
+            : `*${answer.value ?? "nothing"}*, after *${formatRoughMs(sessionMs)}*, from ${seen.nameOf(answer.region)}. Without the session it had been ${formatRoughMs(lookMs)}.`,
         ],
       };
     },

@@ -1,4 +1,5 @@
 // Pixel positions on the map: the visible part of the world, and each region's datacenters in a ring around its clients.
+
 import {
   type Arc,
   arcBetween,
@@ -10,7 +11,7 @@ import {
   spreadApart,
 } from "@kvorum/drawing";
 import type { Topology } from "@kvorum/wan";
-import { distinctNameOf, isSecondInPlace } from "../labels/place-labels.ts";
+import { distinctNameOf, isSecondInPlace } from "../../protocol/region-names.ts";
 import { type ClientRegion, type PlacedRegion, placeClientRegions } from "./placed-regions.ts";
 
 /** Between two regions with datacenters. */

@@ -1,7 +1,8 @@
 // The map as a table: always present for screen readers, and visible on request.
 
 import { formatCount, formatRoughMs } from "@kvorum/base";
-import { placeOf, type Topology } from "@kvorum/wan";
+import type { Topology } from "@kvorum/wan";
+import { distinctNameOf } from "../../protocol/region-names.ts";
 import type { Scene } from "../../protocol/scene.ts";
 import type { OpenMenu } from "../faults/open-menu.ts";
 import { ROLE_LABELS } from "../labels/place-labels.ts";
@@ -40,7 +41,7 @@ export function PlaceTable({ layout, topology, scene, isSeen, openMenu }: PlaceT
                 <tr key={datacenter}>
                   <th scope="row">
                     <Name isSeen={isSeen} onOpen={(opener) => openMenu({ kind: "region", region }, opener)}>
-                      {placeOf(region)}
+                      {distinctNameOf(topology, region)}
                     </Name>
                   </th>
                   <td>

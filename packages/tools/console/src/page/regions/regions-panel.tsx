@@ -1,6 +1,7 @@
 // The regions of a running cluster, with their datacenters and their replication lag.
+
 import { formatCount } from "@kvorum/base";
-import { placeOf } from "@kvorum/wan";
+import { distinctNameOf } from "../../protocol/region-names.ts";
 import type { Scene, SceneDatacenter } from "../../protocol/scene.ts";
 import { behindOf, ROLE_HINTS, ROLE_LABELS } from "../labels/place-labels.ts";
 import { describeConditions } from "../map/place-faults.ts";
@@ -26,10 +27,11 @@ export function RegionsPanel({ model }: { readonly model: Model }) {
 
 function RegionTable({ region, scene }: { readonly region: string; readonly scene: Scene }) {
   const { description, isMuch } = behindOf(scene, region);
+  const name = distinctNameOf(scene, region);
   return (
     <table>
       <caption>
-        <strong>{placeOf(region)}</strong> {placeOf(region) === region ? null : region}
+        <strong>{name}</strong> {name === region ? null : region}
         <span class={isMuch ? "regions-behind" : undefined}>{description}</span>
       </caption>
       <tbody>

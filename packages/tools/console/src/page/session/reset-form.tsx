@@ -1,7 +1,8 @@
 // Starts the playground again, on the same regions or on others.
+
 import { useLayoutEffect, useState } from "preact/hooks";
+import { distinctNameOf } from "../../protocol/region-names.ts";
 import type { ClusterInstance } from "../../protocol/update.ts";
-import { distinctNameOf } from "../labels/place-labels.ts";
 import type { Model } from "../model.ts";
 import { restart } from "./restart.ts";
 

@@ -63,7 +63,7 @@ function overlaps(spans: readonly Span[], fromMs: number, toMs: number): boolean
 
 /** Every point has a cause, and every write in a healthy cluster has its points. */
 export function findChartErrors(model: Model, log: Log): readonly string[] {
-  const { atMs, curves } = lagCurves(model.samples.value);
+  const { atMs, curves } = lagCurves(model.samples.value, { regions: [] });
   const disruptions = disruptionsOf(log);
   const writes = log.filter(({ act }) => act.kind === "set");
   return curves.flatMap(({ region, valuesMs }) => {

@@ -27,6 +27,6 @@ test("annotations: elections and new primary regions, in words", () => {
   ]);
   expect(marks.map(({ description }) => description)).toEqual([
     "us-east4-b was elected leader",
-    "Frankfurt became the primary region",
+    "europe-west3 became the primary region",
   ]);
 });

@@ -1,9 +1,9 @@
 // Timeline annotations: faults as bands, elections and failovers as marks.
-import { placeOf } from "@kvorum/wan";
 import type { Event } from "../../protocol/update.ts";
 
 export interface Annotation {
   readonly kind: "fault" | "elected" | "new_primary";
+  /** With the ids of regions. */
   readonly description: string;
   readonly fromMs: number;
   /** Null: a fault that is still active. */
@@ -22,7 +22,7 @@ export function annotationsOf(events: readonly Event[]): readonly Annotation[] {
       case "elected":
         return [{ kind: event.kind, description: `${event.leader} was elected leader`, ...instant }];
       case "new_primary":
-        return [{ kind: event.kind, description: `${placeOf(event.region)} became the primary region`, ...instant }];
+        return [{ kind: event.kind, description: `${event.region} became the primary region`, ...instant }];
       default:
         return [];
     }

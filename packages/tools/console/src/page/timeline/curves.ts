@@ -1,6 +1,7 @@
 // Converts samples to time series: one per region, or per region and kind of operation.
-import { placeOf } from "@kvorum/wan";
+
 import { SILENCE_MS_MAX } from "../../protocol/limits.ts";
+import { type ClusterRegions, distinctNameOf } from "../../protocol/region-names.ts";
 import type { OperationKind, Sample } from "../../protocol/update.ts";
 
 export interface Curve {
@@ -26,14 +27,14 @@ const OPERATIONS: Readonly<Record<OperationKind, { readonly name: string; readon
 };
 
 /** The lag of each region. */
-export function lagCurves(taken: readonly Sample[]): Curves {
+export function lagCurves(taken: readonly Sample[], cluster: ClusterRegions): Curves {
   const samples = withGaps(taken);
   const regions = new Set(samples.flatMap((sample) => sample.regions.map(({ region }) => region)));
   return {
     atMs: samples.map(({ atMs }) => atMs),
     curves: [...regions].map((region) => ({
       id: region,
-      name: placeOf(region),
+      name: distinctNameOf(cluster, region),
       region,
       valuesMs: samples.map((sample) => sample.regions.find((one) => one.region === region)?.lagMs ?? null),
       dash: [],
@@ -42,7 +43,7 @@ export function lagCurves(taken: readonly Sample[]): Curves {
 }
 
 /** Read and write latency, by client region. */
-export function latencyCurves(samples: readonly Sample[]): Curves {
+export function latencyCurves(samples: readonly Sample[], cluster: ClusterRegions): Curves {
   const measured = withGaps(samples);
   const rows = new Map(
     measured.flatMap(({ latencies }) => latencies.map((row) => [`${row.region} ${row.operation}`, row] as const)),
@@ -51,7 +52,7 @@ export function latencyCurves(samples: readonly Sample[]): Curves {
     atMs: measured.map(({ atMs }) => atMs),
     curves: [...rows].map(([id, { region, operation }]) => ({
       id,
-      name: `${placeOf(region)}, ${OPERATIONS[operation].name}`,
+      name: `${distinctNameOf(cluster, region)}, ${OPERATIONS[operation].name}`,
       region,
       valuesMs: measured.map(
         ({ latencies }) =>

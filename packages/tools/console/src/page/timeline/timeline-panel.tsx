@@ -42,11 +42,11 @@ interface PlotsProps {
 
 function Plots({ model, timeRange }: PlotsProps) {
   const samples = useThrottled(model.samples, REDRAWN_MS_MIN).value;
+  const regions = model.world.value?.topology.regions ?? [];
   const { lags, latencies } = useMemo(() => {
     const shown = samples.filter(({ atMs }) => atMs >= timeRange.fromMs);
-    return { lags: lagCurves(shown), latencies: latencyCurves(shown) };
-  }, [samples, timeRange.fromMs]);
-  const regions = model.world.value?.topology.regions ?? [];
+    return { lags: lagCurves(shown, { regions }), latencies: latencyCurves(shown, { regions }) };
+  }, [samples, regions, timeRange.fromMs]);
   // A running scenario brings its own traffic.
   const isRunning = useComputed(() => (model.scene.value?.run?.step ?? "done") !== "done").value;
   const colorClassOf = (region: string): string => regionClass(regions, region);

@@ -2,9 +2,10 @@
 
 import { formatMs, formatRoughMs } from "@kvorum/base";
 import { regionClass, type SpaceTime, SpaceTimeDiagram } from "@kvorum/drawing";
-import { placeOf, type Topology } from "@kvorum/wan";
+import type { Topology } from "@kvorum/wan";
 import { useSignal } from "@preact/signals";
 import { useRef } from "preact/hooks";
+import { type ClusterRegions, distinctNameOf } from "../../protocol/region-names.ts";
 import type { UserAction } from "../../protocol/user-action.ts";
 import { formatPlaces, formatTime } from "../clients/format.ts";
 import type { Model } from "../model.ts";
@@ -38,7 +39,7 @@ export function TracePanel({ model }: { readonly model: Model }) {
                   chosen.value = trace.record.id;
                 }}
               >
-                <WriteName {...trace} />
+                <WriteName trace={trace} cluster={world?.topology ?? { regions: [] }} />
               </button>
             </li>
           ))}
@@ -51,14 +52,14 @@ export function TracePanel({ model }: { readonly model: Model }) {
   );
 }
 
-function WriteName(trace: WriteTrace) {
+function WriteName({ trace, cluster }: { readonly trace: WriteTrace; readonly cluster: ClusterRegions }) {
   const { act, atMs } = trace.record;
   return (
     <>
       <strong>{nameOf(act)}</strong>
       <small>
         {formatTime(atMs)}
-        {"region" in act ? `, from ${placeOf(act.region)}` : ""}, {stateText(trace)}
+        {"region" in act ? `, from ${distinctNameOf(cluster, act.region)}` : ""}, {stateText(trace)}
       </small>
     </>
   );
