@@ -14,6 +14,19 @@ test("headlineOf: names the primary region and its followers", () => {
   expect(headlineOf(SCENE)).toBe("Virginia takes the writes, Frankfurt and Singapore follow.");
 });
 
+test.for([
+  [["one"], "Frankfurt, Singapore and one follow"],
+  [["one", "two"], "4 regions follow"],
+] as const)("headlineOf: names up to three regions of a group, and counts more: %j", ([added, clause]) => {
+  const learners = SCENE.datacenters.filter(({ part }) => part === "learner");
+  const scene: Scene = {
+    ...SCENE,
+    regions: [...SCENE.regions, ...added.map((region) => ({ region, ageMs: 50, lagEntries: 0 }))],
+    datacenters: [...SCENE.datacenters, ...added.flatMap((region) => learners.map((one) => ({ ...one, region })))],
+  };
+  expect(headlineOf(scene)).toBe(`Virginia takes the writes, ${clause}.`);
+});
+
 test("headlineOf: a stale region is shown as lagging", () => {
   expect(headlineOf(singaporeAged(8_000))).toBe(
     "Virginia takes the writes, Frankfurt follows. Singapore falls behind.",

@@ -42,6 +42,9 @@ const AWAY_STATES: readonly SceneDatacenter["state"][] = ["gone", "paused", "sil
 /** A region falls behind if its age exceeds its deliberate delay by this. An idle heartbeat and a round trip take far less. */
 const BEHIND_MS_MUCH = 2_000;
 
+/** The headline counts a larger group, so that it stays short. */
+const NAMED_REGIONS_MAX = 3;
+
 /** A region's state, from which the headline, the map and the tables take their words. */
 export interface Behind {
   /** Its place in the headline; null: it has none there. */
@@ -127,7 +130,9 @@ export function headlineOf(scene: Scene | null): string {
     (region) => behindOf(scene, region).group ?? "none",
   );
   const namesOf = (regions: readonly string[]): string =>
-    formatList(regions.map((region) => distinctNameOf(scene, region)));
+    regions.length > NAMED_REGIONS_MAX
+      ? formatCount(regions.length, "region")
+      : formatList(regions.map((region) => distinctNameOf(scene, region)));
   const clausesOf = (group: keyof typeof GROUP_VERBS): readonly string[] => {
     const regions = groups[group];
     return regions === undefined ? [] : [`${namesOf(regions)} ${GROUP_VERBS[group][regions.length === 1 ? 0 : 1]}`];
