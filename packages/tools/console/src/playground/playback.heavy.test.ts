@@ -109,7 +109,7 @@ test("playback: a recording yields identical messages when played by frames, in 
   const lived = await send({ kind: "speed", speed: 0 });
   const eventsLived = eventsOf(published);
   expect(failuresIn(published)).toEqual([]);
-  expect(eventsLived.filter(({ kind }) => kind === "ended")).toHaveLength(RECORDING.length - 1); // the listen action never ends
+  expect(eventsLived.filter(({ kind }) => kind === "ended")).toHaveLength(RECORDING.length); // new sessions end the listen action
 
   await send({ kind: "go", atMs: 0 });
   published.length = 0;
