@@ -67,6 +67,13 @@ test("a rare route keeps its row if an expectation names it", async () => {
 });
 
 test("the lag search tells one status of two routes apart, beside a route that always has it", async () => {
+  const visit = `const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+    await app.fetch("/favicon.ico");
+    await app.fetch("/tickets/" + number, { method: "POST" });
+    await pause(300);
+    await app.fetch("/tickets/" + number);
+    await pause(400);
+    await app.fetch("/history/" + number);`;
   using project = new Project({
     "app.ts": `const kv = await Deno.openKv();
       export default { async fetch({ url, method }) {
@@ -76,13 +83,7 @@ test("the lag search tells one status of two routes apart, beside a route that a
         return new Response(null, { status: value === null ? 404 : 200 });
       } };`,
     "load.ts": script(`topology: "us-east4,europe-west3", duration: "2s",
-      workloads: [{ ...${walk(`const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
-        await app.fetch("/favicon.ico");
-        await app.fetch("/tickets/" + number, { method: "POST" });
-        await pause(300);
-        await app.fetch("/tickets/" + number);
-        await pause(400);
-        await app.fetch("/history/" + number);`)}, clientRegion: "europe-west3" }]`),
+      workloads: [{ ...${walk(visit)}, clientRegion: "europe-west3" }]`),
   });
   const words = "sweep load.ts --find lag=200ms..1s --seeds 1..1 --out sweep".split(" ");
   const { stdout } = await project.run(["node", PROGRAM, ...words]);
