@@ -172,7 +172,7 @@ test("consistency gate: a route must not replace its strong read by a cache's", 
   const baseline = baselineWithRequests(undefined, await measure(shop(false)), directory);
   const report = await measure(shop(true));
   const readLevels = report.readLevels?.map((it) => (it.level === "strong" ? it : { ...it, isCached: true as const }));
-  for (const old of [baseline, { ...baseline, version: 3, strongReads: undefined }]) {
+  for (const old of [baseline, { ...baseline, version: 3 as const, strongReads: undefined }]) {
     expect(compareRequests({ ...report, readLevels }, old, directory).regressions).toEqual([
       expect.stringContaining('reads "session" at eventual, and the baseline has strong, in POST /me'),
     ]);
