@@ -7,6 +7,7 @@ import type { Scene } from "../protocol/scene.ts";
 import type { ActionOutcome, Event, Sample, Update } from "../protocol/update.ts";
 import type { UserAction } from "../protocol/user-action.ts";
 import { ClusterController } from "./cluster-controller.ts";
+import { ownClusterRunner } from "./own-cluster-runner.ts";
 
 const VIRGINIA = "us-east4";
 const SINGAPORE = "asia-southeast1";
@@ -23,6 +24,7 @@ async function onStage() {
   const waiting = new Set<() => void>();
   const controller = new ClusterController({
     cluster,
+    scenarios: ownClusterRunner(cluster),
     onUpdates: (published) => {
       updates.push(...published);
       for (const check of waiting) {

@@ -2,7 +2,6 @@
 // code runs in the console's server and in the playground's worker.
 import { KvorumError } from "@kvorum/base";
 import type { Cluster, ClusterStatus, FaultEffect } from "@kvorum/cluster";
-import { loadScenario, runScenario } from "@kvorum/scenario";
 import type { TemporaryDatabases } from "@kvorum/scenario/isolation";
 import type { Scene } from "../protocol/scene.ts";
 import type { ActionEnd, ActionOutcome, Event, Update } from "../protocol/update.ts";
@@ -27,8 +26,9 @@ const WRITING_ACTIONS: readonly UserAction["kind"][] = ["set", "delete", "enqueu
 export interface ClusterControllerOptions {
   /** Owned by the caller. */
   readonly cluster: Cluster;
-  /** Keeps the clients and scenarios out of a live cluster's data. The caller owns the databases. */
-  readonly isolation?: { readonly databases: TemporaryDatabases; readonly scenarios: ScenarioRunner } | undefined;
+  readonly scenarios: ScenarioRunner;
+  /** Keep the clients out of a live cluster's data. The caller owns them. */
+  readonly databases?: TemporaryDatabases | undefined;
   /** Called in event order. Times are in ms since the controller was created, on the cluster's clock. */
   readonly onUpdates: (updates: readonly Update[]) => void;
 }
@@ -57,11 +57,11 @@ export class ClusterController {
   #lastId = 0;
   #isClosed = false;
 
-  constructor({ cluster, isolation, onUpdates }: ClusterControllerOptions) {
+  constructor({ cluster, scenarios, databases, onUpdates }: ClusterControllerOptions) {
     this.#cluster = cluster;
     this.#onUpdates = onUpdates;
     this.#originAtMs = cluster.clock.nowMs();
-    this.#databases = isolation?.databases;
+    this.#databases = databases;
     this.#clients = new Clients(cluster, this.#databases?.redirecting());
     const shared = { cluster, originAtMs: this.#originAtMs, onEvent: (event: Event) => this.#tell(event) };
     this.#traces = new WriteTracer(shared);
@@ -73,13 +73,7 @@ export class ClusterController {
     });
     this.#branches = new Branches(cluster, shared.onEvent);
     this.#lags = new RegionLags(cluster);
-    this.scenarios = new ScenarioManager(
-      isolation?.scenarios ?? {
-        load: (text) => ({ scenario: loadScenario(text, "scenario"), notes: [] }),
-        run: (options) => runScenario({ ...options, cluster }),
-      },
-      this.#latencies,
-    );
+    this.scenarios = new ScenarioManager(scenarios, this.#latencies);
     this.#liveFlows = cluster.mode === "live" ? new LiveFlows(cluster.topology) : null;
   }
 

@@ -1,7 +1,6 @@
 // Plays, pauses and rewinds the playground. A moment is a topology, a seed and timed actions, so rewinding replays from the
 // start. Independent of the page and the worker.
 import { assert, KvorumError } from "@kvorum/base";
-import { loadScenario } from "@kvorum/scenario";
 import { createTopology, topologyFrom } from "@kvorum/wan";
 import type { Command, Moment } from "../protocol/channel.ts";
 import { roundTripsMsOf } from "../protocol/round-trips.ts";
@@ -115,7 +114,7 @@ export class Playback {
 
   /** A scenario starts on a new cluster, since earlier actions would affect its result. */
   async #act(act: UserAction): Promise<void> {
-    const wanted = act.kind === "run" ? clusterOf(act.scenario) : null;
+    const wanted = act.kind === "run" ? await clusterOf(act.scenario) : null;
     if (wanted !== null) {
       const playback = this.#speed > 0 ? { speed: this.#speed, isPlaying: true } : {};
       await this.#open({ ...wanted, ...playback, acts: [], atMs: 0 });
@@ -225,9 +224,10 @@ export class Playback {
 }
 
 /** Null if the scenario is invalid; the error is reported when it is run. */
-function clusterOf(scenario: string): Omit<Moment, "acts" | "atMs"> | null {
+async function clusterOf(scenario: string): Promise<Omit<Moment, "acts" | "atMs"> | null> {
+  const { scenarioOf } = await import("../controller/own-cluster-runner.ts");
   try {
-    const { topology, seed, regionLeaseMs, operationsOpenMax, startAtMs } = loadScenario(scenario, "scenario");
+    const { topology, seed, regionLeaseMs, operationsOpenMax, startAtMs } = scenarioOf(scenario);
     return {
       topology: typeof topology === "string" ? topology : createTopology(topology, { source: "topology" }),
       seed,

@@ -1,10 +1,11 @@
 // One deterministic run of a simulated cluster: the same actions at the same times produce the same messages. The caller
 // advances time, in ms since the start.
-import { RunningHash } from "@kvorum/base";
+import { mustExist, RunningHash } from "@kvorum/base";
 import type { Cluster } from "@kvorum/cluster";
 import { createSimCluster, type TrafficObserver, VirtualTime } from "@kvorum/sim-cluster";
 import type { Topology } from "@kvorum/wan";
 import { ClusterController } from "../controller/cluster-controller.ts";
+import type { ScenarioRunner } from "../controller/scenario-manager.ts";
 import type { ClusterSettings, Flow, Update } from "../protocol/update.ts";
 import type { TimedAction, UserAction } from "../protocol/user-action.ts";
 import { FlowGroups } from "./flow-groups.ts";
@@ -32,6 +33,7 @@ export class SimWorld {
   readonly #controller: ClusterController;
   readonly #over = new AbortController();
   readonly #beganAtMs: number;
+  #runner: ScenarioRunner | undefined;
 
   /** Resolves when the cluster serves everywhere. */
   static async begin({ topology, seed, settings, onUpdates }: SimWorldOptions): Promise<SimWorld> {
@@ -47,7 +49,9 @@ export class SimWorld {
     this.#cluster = cluster;
     this.#traffic = traffic;
     this.#beganAtMs = time.clock.now();
-    this.#controller = new ClusterController({ cluster, onUpdates });
+    const runner = (): ScenarioRunner => mustExist(this.#runner, "the imported runner");
+    const scenarios: ScenarioRunner = { load: (text) => runner().load(text), run: (options) => runner().run(options) };
+    this.#controller = new ClusterController({ cluster, scenarios, onUpdates });
     void this.#controller.run(this.#over.signal);
   }
 
@@ -98,6 +102,7 @@ export class SimWorld {
 
   /** Performs the action at the current time. @returns the record for a replay */
   async act(act: UserAction): Promise<TimedAction> {
+    await this.#importFor(act);
     const done = this.#controller.act(act);
     await this.#settle();
     return done;
@@ -105,6 +110,7 @@ export class SimWorld {
 
   /** Replays an action that was recorded at the current time. */
   async repeat(done: TimedAction): Promise<void> {
+    await this.#importFor(done.act);
     this.#controller.repeat(done);
     await this.#settle();
   }
@@ -112,6 +118,13 @@ export class SimWorld {
   async close(): Promise<void> {
     this.#over.abort();
     await this.#cluster.close();
+  }
+
+  /** Before the action, since virtual time does not wait for a download. */
+  async #importFor({ kind }: UserAction): Promise<void> {
+    if (kind === "run") {
+      this.#runner ??= (await import("../controller/own-cluster-runner.ts")).ownClusterRunner(this.#cluster);
+    }
   }
 
   /**

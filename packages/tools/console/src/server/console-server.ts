@@ -9,6 +9,7 @@ import { bearerAuth } from "hono/bearer-auth";
 import { bodyLimit } from "hono/body-limit";
 import { z } from "zod";
 import { ClusterController } from "../controller/cluster-controller.ts";
+import { ownClusterRunner } from "../controller/own-cluster-runner.ts";
 import { DataBrowser } from "../data/data-browser.ts";
 import { ERROR_CODE_HEADER, HEARD_AT_HEADER } from "../protocol/api.ts";
 import { HEARTBEAT_MS, SILENCE_MS_MAX } from "../protocol/limits.ts";
@@ -66,8 +67,9 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
         }
       : undefined;
   const controller = new ClusterController({
-    isolation,
     cluster,
+    scenarios: isolation?.scenarios ?? ownClusterRunner(cluster),
+    databases: isolation?.databases,
     onUpdates: (updates) => {
       history.add(updates);
       subscribers.tell([timeOf(controller), ...updates]);

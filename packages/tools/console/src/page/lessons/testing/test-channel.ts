@@ -3,6 +3,7 @@ import { mustExist } from "@kvorum/base";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset } from "@kvorum/wan";
 import { ClusterController } from "../../../controller/cluster-controller.ts";
+import { ownClusterRunner } from "../../../controller/own-cluster-runner.ts";
 import type { Channel } from "../../../protocol/channel.ts";
 import { roundTripsMsOf } from "../../../protocol/round-trips.ts";
 import type { Update } from "../../../protocol/update.ts";
@@ -24,6 +25,7 @@ export async function openTestChannel(preset: string): Promise<TestChannel> {
   };
   const controller = new ClusterController({
     cluster,
+    scenarios: ownClusterRunner(cluster),
     onUpdates: (updates) => {
       const atMs = controller.nowMs;
       tell([...updates, { kind: "time", time: { atMs, endMs: atMs, speed: 1, isVirtual: false, traceHash: null } }]);
