@@ -259,7 +259,7 @@ test("a Deno workspace runs on processes, with the lag of its links, and Ctrl-C 
 });
 
 test.for([
-  ["sweep", "load.ts", "--vary", "workloads.0.ratePerSecond=1,2", "--seeds", "1..2", "--strict"],
+  ["sweep", "load.ts", "--vary", "workloads.0.ratePerSecond=1,2", "--seeds", "1..2", "--strict", "--json"],
   ["fidelity", "load.ts"],
 ])("%s runs a Deno workspace", async (words) => {
   using project = new Project(WORKSPACE);
@@ -327,7 +327,7 @@ test("a failed teardown leads the report and fails a strict sweep, and a handled
       teardown: () => Promise.reject(new Error("stock"))`),
   });
   const { stdout } = await kvorum(project, "run", "load.ts", "--on", "sim");
-  expect(stdout).toMatch(/^The script's teardown failed/);
+  expect(stdout).toMatch(/^The check "script: teardown" failed:\n.*stock/);
   expect(stdout).toContain("4 calls failed (deadline_exceeded 4)");
   const sweep = await kvorum(project, "sweep", "load.ts", "--vary", "duration=1s,2s", "--seeds", "1..1", "--strict");
   expect([sweep.exitCode, sweep.stdout]).toEqual([1, expect.stringContaining("teardown")]);
