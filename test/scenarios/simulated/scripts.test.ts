@@ -361,10 +361,18 @@ test.for<[number, NonNullable<ScenarioInput["expectations"]>[number], boolean]>(
   expect(failuresOf(report)).toEqual(isAllowed ? [] : [expect.stringMatching(/it succeeds: 1 operation .*gave up/)]);
 });
 
+/** Inside the test's process, AbortSignal.timeout() would use real time. */
+const cancelAtOnce: WorkloadFunction = (kv) => {
+  const cancellation = new AbortController();
+  const read = kv.get(["a"], { signal: cancellation.signal });
+  cancellation.abort();
+  return read;
+};
+
 let sharedRead: Promise<unknown> | undefined;
 
 test.for<[string, WorkloadFunction]>([
-  ["its signal cancels", (kv) => kv.get(["a"], { signal: AbortSignal.timeout(500) })],
+  ["its signal cancels", cancelAtOnce],
   ["another operation made", (kv) => (sharedRead ??= kv.get(["a"]))],
 ])("functions: a call that %s counts as failed in a partition", async ([, work]) => {
   const report = await run({

@@ -162,7 +162,11 @@ export class FunctionRunner implements FunctionPort {
       pollEnded: (code) => {
         operation.pollErrorCode = code;
       },
-      failed: (call) => operation.addFailedCall(call),
+      failed: (call) => {
+        // A cancelled call has no latency, so it does not reach `ended`.
+        record.hasUsedCluster = true;
+        operation.addFailedCall(call);
+      },
       calledPrivateStore: () => {
         record.hasUsedPrivateStore = true;
       },
