@@ -149,15 +149,17 @@ test("sampling: time without operations is unknown, and no period above a thresh
   expect([row?.periodCount, row?.uncertainty?.timeMs?.[0]]).toEqual([0, 0]);
 });
 
-test("sampling: an outage in a long run is dated exactly, and its failures between two times", async () => {
+test("sampling: an outage in a long run has its start, a lower bound for a rare writer, and its failures between two times", async () => {
   const timeline = [{ at: "30m", for: "60s", fault: { kind: "kill", target: "west" } }];
   const report = await run({ duration: "1h", workloads: [{ ...WRITES, ratePerSecond: 1 }], timeline }, ONE);
   expect(episodesOf(report).map((it) => episodeText(it, report))).toMatchObject([
     {
-      headline: expect.stringMatching(/unavailable .* from about 00:30:0\d to 00:31:0\d/),
-      detail: expect.stringMatching(/failed .*at times between about [\d:]+ and [\d:]+;/),
+      headline: expect.stringMatching(/unavailable for at least 5\d\.\d s \(first seen at 00:30:0\d\)/),
+      detail: expect.stringMatching(/failed .*at times between about [\d:]+ and [\d:]+\);/),
     },
   ]);
+  const [{ atMs = 0, rtoMs = 0 } = {}] = report.outages;
+  expect(atMs + (rtoMs ?? 0)).toBeCloseTo(31 * 60_000 + 5_000, -4);
 });
 
 test("sampling: a peak whose writes time out at the leader's disk is refused", async () => {
