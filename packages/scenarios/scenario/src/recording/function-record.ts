@@ -153,6 +153,12 @@ export class FunctionRecord {
     return groupExceptions([...this.#exceptions.values()]).map(({ total }) => total);
   }
 
+  /** A cancelled call has no latency, so it is never passed to `addCall`. */
+  addFailedCall(operation: FunctionOperation, call: FailedCall): void {
+    this.hasUsedCluster = true;
+    operation.addFailedCall(call);
+  }
+
   get failures(): readonly OperationFailure[] {
     return this.operations.flatMap(({ intendedAtMs, endedAtMs, exception, errorCode, failedCalls, statuses }) =>
       exception === null

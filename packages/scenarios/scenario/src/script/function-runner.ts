@@ -162,11 +162,7 @@ export class FunctionRunner implements FunctionPort {
       pollEnded: (code) => {
         operation.pollErrorCode = code;
       },
-      failed: (call) => {
-        // A cancelled call has no latency, so it does not reach `ended`.
-        record.hasUsedCluster = true;
-        operation.addFailedCall(call);
-      },
+      failed: (call) => record.addFailedCall(operation, call),
       calledPrivateStore: () => {
         record.hasUsedPrivateStore = true;
       },
