@@ -14,7 +14,8 @@ import { openPlayback } from "./testing/open-playback.ts";
 import { openTestChannel } from "./testing/test-channel.ts";
 import { THREE_VOTERS } from "./three-voters.ts";
 
-const TIMEOUT_MS = 60_000;
+/** The test's own timeout ends a wait: a limit in real time would fail on a busy machine. */
+const NEVER = new AbortController().signal;
 /** The correct choice of each step. */
 const ANSWERS = [
   ["A stale read", "over", null, 1, 1],
@@ -35,7 +36,7 @@ async function readersTurn(
   return await found(() => {
     const stage = play.stage.value;
     return stage === after || stage.kind === "preparing" || stage.kind === "acting" ? null : stage;
-  }, AbortSignal.timeout(TIMEOUT_MS));
+  }, NEVER);
 }
 
 /** Always picks the first choice. @returns the correct choices, and how the lesson ended */
@@ -90,7 +91,7 @@ test("lesson: the time of replication does not depend on the speed, even if it i
     const play = new LessonRunner(STALE_READ, playback.model);
     const question = await readersTurn(play, null);
     play.answer(null);
-    await found(() => (play.stage.value.kind === "acting" ? true : null), AbortSignal.timeout(TIMEOUT_MS));
+    await found(() => (play.stage.value.kind === "acting" ? true : null), NEVER);
     playback.model.send({ kind: "speed", speed });
     timesMs.push(Number(/\*(\d+) ms\* later/.exec(JSON.stringify(await readersTurn(play, question)))?.[1]));
   }
@@ -124,7 +125,7 @@ test.for(LESSONS)("lesson: $title continues from a link to any of its stages", a
       came.push(stage.explanation.correctChoice);
     } else {
       const hasActed = () => Object.keys(playback.model.lesson.value?.progress?.actionIds ?? {}).length > actions;
-      await found(() => hasActed() || null, AbortSignal.timeout(TIMEOUT_MS));
+      await found(() => hasActed() || null, NEVER);
       await reload();
     }
     stage = await readersTurn(play, resumed);
@@ -140,7 +141,7 @@ test.for([5_000, 14_000])("lesson: a read misses its own write after a pause of 
   let stage = await readersTurn(play, null);
   for (const waitMs of [0, pauseMs, 0]) {
     const untilMs = (model.time.value?.atMs ?? 0) + waitMs;
-    await found(() => ((model.time.value?.atMs ?? 0) >= untilMs ? true : null), AbortSignal.timeout(TIMEOUT_MS));
+    await found(() => ((model.time.value?.atMs ?? 0) >= untilMs ? true : null), NEVER);
     play.answer(0);
     stage = await readersTurn(play, stage);
   }
@@ -154,12 +155,9 @@ test("lesson: a user who leaves in the middle finds the cluster healed", async (
   const question = await readersTurn(play, null);
   play.answer(0);
   await readersTurn(play, question);
-  await found(() => (model.scene.value?.links.length === 0 ? null : true), AbortSignal.timeout(TIMEOUT_MS));
+  await found(() => (model.scene.value?.links.length === 0 ? null : true), NEVER);
   play.leave();
-  const links = await found(
-    () => (model.scene.value?.links.length === 0 ? model.scene.value.links : null),
-    AbortSignal.timeout(TIMEOUT_MS),
-  );
+  const links = await found(() => (model.scene.value?.links.length === 0 ? model.scene.value.links : null), NEVER);
   expect(links).toEqual([]);
 });
 
@@ -186,7 +184,7 @@ test("lesson: after a rewind it reports the rewind instead of explaining undone 
   play.answer(null);
   const next = await readersTurn(play, published);
   play.answer(0);
-  await found(() => (play.stage.value.kind === "acting" ? true : null), AbortSignal.timeout(TIMEOUT_MS));
+  await found(() => (play.stage.value.kind === "acting" ? true : null), NEVER);
   channel.forget();
   const end = await readersTurn(play, next);
   expect(end).toMatchObject({ kind: "stuck", why: expect.stringContaining("was rewound") });
@@ -204,7 +202,7 @@ test("lesson: a result is withdrawn by a rewind to before it, and returns with i
   const stageAt = async (atMs: number): Promise<Stage> => {
     model.send({ kind: "go", atMs });
     const isThere = () => Math.abs((model.time.value?.atMs ?? 0) - atMs) < 0.1 && model.time.value?.way === undefined;
-    await found(() => isThere() || null, AbortSignal.timeout(TIMEOUT_MS));
+    await found(() => isThere() || null, NEVER);
     return play.stage.value;
   };
   model.send({ kind: "speed", speed: 0 });
