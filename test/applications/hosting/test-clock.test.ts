@@ -116,6 +116,32 @@ test.for(RUNTIMES)("%s: work that the test has awaited gets no warning", async (
   expect(await runTest(runtime, program, imports)).toEqual({ result: "slept", warnings: [] });
 });
 
+test.for(RUNTIMES)("%s: Temporal.Now follows the cluster's clock, and is real after the close", async (runtime) => {
+  const program = `const { Now } = Temporal, original = Object.getOwnPropertyDescriptors(Now), startMs = Date.now();
+    const leap = await createCluster("local", { startDate: "2028-02-28T23:59:00Z" });
+    routeOpenKv(leap, { virtualTime: true });
+    await leap.advance(Date.parse("2028-02-29T20:00:00Z") - Date.now());
+    const zoned = ["zonedDateTimeISO", "plainDateTimeISO", "plainDateISO", "plainTimeISO"].map((name) => Now[name]("Asia/Tokyo"));
+    const local = Now.zonedDateTimeISO();
+    const result = { during: [Now.instant(), ...zoned, local.toInstant()], hasLocalZone: local.timeZoneId === Now.timeZoneId() };
+    await leap.close();
+    result.isReal = startMs <= Now.instant().epochMilliseconds && Now.instant().epochMilliseconds <= Date.now() + 1;
+    result.changed = Object.keys(original).filter((name) => Now[name] !== original[name].value)`;
+  expect((await runTest(runtime, program)).result).toEqual({
+    during: [
+      "2028-02-29T20:00:00Z",
+      "2028-03-01T05:00:00+09:00[Asia/Tokyo]",
+      "2028-03-01T05:00:00",
+      "2028-03-01",
+      "05:00:00",
+      "2028-02-29T20:00:00Z",
+    ],
+    hasLocalZone: true,
+    isReal: true,
+    changed: [],
+  });
+});
+
 const MOCKS = {
   "Node's mock timers": ['import { mock } from "node:test";', "mock.timers.enable()", "mock.timers.reset()"],
   "fake-timers": [
@@ -138,7 +164,7 @@ test.for(Object.entries(MOCKS))("a closed cluster leaves no clock behind, in any
       const [beforeMs, before] = [Date.now(), performance.now()];
       await Promise.all([sleep(5), delay(5), new Promise((resolve) => AbortSignal.timeout(1).onabort = resolve)]);
       await new Promise((resolve) => setImmediate(resolve));
-      result.push(beforeMs >= startMs && Date.now() > beforeMs && performance.now() > before && new Date().constructor === Date);
+      result.push(beforeMs >= startMs && Temporal.Now.instant().epochMilliseconds >= beforeMs && Date.now() > beforeMs && performance.now() > before && new Date().constructor === Date);
     }`;
   // A clock that is left behind would make a sleep last forever.
   const deadline =

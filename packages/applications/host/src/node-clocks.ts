@@ -96,15 +96,6 @@ export function replaceNodeClocks(findClock: FindClock): void {
     const endsNow = [endMark, options.end, options.duration].every((end) => end === undefined);
     return endsNow ? measure(name, { ...options, end: clock.nowMs() }) : undefined;
   });
-  const temporal = Reflect.get(globalThis, "Temporal");
-  const instantOf = (clock: ApplicationClock) => temporal.Instant.fromEpochMilliseconds(Math.floor(clock.wallNowMs()));
-  replace(temporal?.Now, "instant", instantOf);
-  for (const name of ["ZonedDateTime", "PlainDateTime", "PlainDate", "PlainTime"]) {
-    replace(temporal?.Now, `${name[0]?.toLowerCase()}${name.slice(1)}ISO`, (clock, zone: unknown) => {
-      const zoned = instantOf(clock).toZonedDateTimeISO(zone ?? temporal.Now.timeZoneId());
-      return zoned[`to${name}`]?.() ?? zoned;
-    });
-  }
 }
 
 function wait({ timers }: ApplicationClock, { kind, delayMs, value, signal }: Wait): Promise<unknown> | undefined {

@@ -1,7 +1,7 @@
 // Puts the global clocks and timers on virtual time.
 import { promisify } from "node:util";
 import { type ApplicationTimers, isVirtualTimer, type Timer } from "./application-timers.ts";
-import { replaceProperties } from "./replace-properties.ts";
+import { type InterceptedCall, interceptCalls, replaceProperties } from "./replace-properties.ts";
 
 export interface ApplicationClock {
   /** A timer that it does not start is a real one. */
@@ -10,7 +10,7 @@ export interface ApplicationClock {
   };
   /** Whether setImmediate is one of those timers. Otherwise virtual time may advance any distance while one is pending. */
   readonly hasImmediates?: boolean;
-  /** For Date. */
+  /** For Date and Temporal.Now. */
   wallNowMs(): number;
   /** For performance.now(). */
   nowMs(): number;
@@ -58,6 +58,20 @@ export function replaceClocks(findClock: () => ApplicationClock | undefined, end
   replaceProperties(Date.prototype, { constructor: Date }, ended);
   replaceProperties(performance, { now: () => findClock()?.nowMs() ?? realNow() }, ended);
   replaceProperties(AbortSignal, { timeout }, ended);
+  replaceTemporalNow(findClock, ended);
+}
+
+function replaceTemporalNow(findClock: () => ApplicationClock | undefined, ended: AbortSignal): void {
+  const { Now, Instant } = Reflect.get(globalThis, "Temporal") ?? {};
+  const intercept = interceptCalls(findClock, ended);
+  const instantOf = (clock: ApplicationClock) => Instant.fromEpochMilliseconds(Math.floor(clock.wallNowMs()));
+  const zonedOf = (clock: ApplicationClock, { values: [zone = Now.timeZoneId()] }: InterceptedCall) =>
+    instantOf(clock).toZonedDateTimeISO(zone);
+  intercept(Now, "instant", instantOf);
+  intercept(Now, "zonedDateTimeISO", zonedOf);
+  intercept(Now, "plainDateTimeISO", (clock, call) => zonedOf(clock, call).toPlainDateTime());
+  intercept(Now, "plainDateISO", (clock, call) => zonedOf(clock, call).toPlainDate());
+  intercept(Now, "plainTimeISO", (clock, call) => zonedOf(clock, call).toPlainTime());
 }
 
 /** A proxy and not a subclass, so that dates created before and after are instances of the same class. */
