@@ -1,15 +1,13 @@
 // A command with the processes that it starts. Everything in `kvorum dev` that depends on the operating system is here.
 import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { constants } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
+import { convertProcessSignalToExitCode } from "node:util";
 import { KvorumError } from "@kvorum/base";
 import { DRAIN_TIMEOUT_MS, STOP_TIMEOUT_MS } from "./limits.ts";
 
 const IS_WINDOWS = process.platform === "win32";
 const POLL_INTERVAL_MS = 20;
-/** Shells report a signal as this plus its number. */
-const SIGNAL_EXIT_BASE = 128;
 
 export class ProcessTree {
   readonly child: ChildProcess;
@@ -42,9 +40,7 @@ export class ProcessTree {
     this.child = child;
     this.#closed = new Promise((resolve) => child.once("close", resolve));
     this.exitCode = new Promise((resolve) => {
-      child.once("exit", (code, signal) =>
-        resolve(code ?? SIGNAL_EXIT_BASE + (signal ? constants.signals[signal] : 0)),
-      );
+      child.once("exit", (code, signal) => resolve(signal ? convertProcessSignalToExitCode(signal) : Number(code)));
     });
   }
 

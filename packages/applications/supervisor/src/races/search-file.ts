@@ -1,11 +1,11 @@
 // Starts the process that runs a races file, under the first runtime that can load it.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { KvorumError } from "@kvorum/base";
+import { codeOf, KvorumError } from "@kvorum/base";
 import type { RaceProgress, RaceReport, SearchMessage, SearchRequest } from "@kvorum/races/reports";
 import { RACES_LOAD_SILENCE_MS_MAX, RACES_SILENCE_MS_MAX, RACES_STDERR_CHARS_MAX } from "./limits.ts";
 import { type FileRequest, MESSAGE_PREFIX } from "./messages.ts";
@@ -31,24 +31,20 @@ type Result = Extract<SearchMessage, { kind: "result" | "error" }>;
 const TIMEOUTS: Timeouts = { loadMs: RACES_LOAD_SILENCE_MS_MAX, runMs: RACES_SILENCE_MS_MAX };
 
 export async function searchFile(file: string, job: FileJob): Promise<{ report: RaceReport; runtime: Runtime }> {
-  const temporaryDirectory = mkdtempSync(join(tmpdir(), "kvorum-races-"));
+  using temporary = mkdtempDisposableSync(join(tmpdir(), "kvorum-races-"));
   const problems = new Map<Runtime, string>();
-  try {
-    for (const runtime of job.runtime === undefined ? chooseRuntimes(file) : [job.runtime]) {
-      const program = await programFor(runtime, temporaryDirectory);
-      for (const command of commandsOf(runtime, file)) {
-        const result = await runUnder({ ...command, args: [...command.args, program] }, file, job);
-        if (result.kind === "result") {
-          return { report: result.report, runtime };
-        }
-        if (result.code !== "invalid_config") {
-          throw new KvorumError(result.code, result.message, { remedy: result.remedy });
-        }
-        problems.set(runtime, problems.get(runtime) ?? `  ${runtime}: ${result.message}`);
+  for (const runtime of job.runtime === undefined ? chooseRuntimes(file) : [job.runtime]) {
+    const program = await programFor(runtime, temporary.path);
+    for (const command of commandsOf(runtime, file)) {
+      const result = await runUnder({ ...command, args: [...command.args, program] }, file, job);
+      if (result.kind === "result") {
+        return { report: result.report, runtime };
       }
+      if (result.code !== "invalid_config") {
+        throw new KvorumError(result.code, result.message, { remedy: result.remedy });
+      }
+      problems.set(runtime, problems.get(runtime) ?? `  ${runtime}: ${result.message}`);
     }
-  } finally {
-    rmSync(temporaryDirectory, { recursive: true, force: true });
   }
   throw new KvorumError("invalid_config", `races: cannot load ${file}\n${[...problems.values()].join("\n")}`, {
     remedy:
@@ -103,7 +99,7 @@ async function runUnder(
     const code = running === undefined ? "invalid_config" : "invalid_argument";
     return result ?? { kind: "error", code, message: message.trim(), remedy: "an action must not end the process" };
   } catch (error) {
-    if (Reflect.get(Object(error), "code") !== "ENOENT") {
+    if (codeOf(error) !== "ENOENT") {
       throw error;
     }
     return { kind: "error", code: "invalid_config", message: "not installed, or not on the PATH", remedy: "" };

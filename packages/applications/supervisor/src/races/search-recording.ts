@@ -1,6 +1,6 @@
 // Starts the recorded command with the explorer behind its KV handles, and collects what its processes find.
 import { addAbortListener } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
@@ -56,14 +56,10 @@ async function searchPrograms(job: RecordingJob, programs: ReadonlySet<string>):
   const searches = new Map<string, ProgramSearch>(
     [...programs].map((program) => [program, { checkpoint: { results: {}, cases: [] } }]),
   );
-  const directory = mkdtempSync(join(tmpdir(), "kvorum-races-"));
-  try {
-    const bundle = await readPreloadBundle("replay-preload", directory);
-    while ([...searches.values()].some(({ isDone }) => !isDone)) {
-      await new Replay(job, searches, mkdtempSync(join(directory, "run-"))).run(bundle);
-    }
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
+  using temporary = mkdtempDisposableSync(join(tmpdir(), "kvorum-races-"));
+  const bundle = await readPreloadBundle("replay-preload", temporary.path);
+  while ([...searches.values()].some(({ isDone }) => !isDone)) {
+    await new Replay(job, searches, mkdtempSync(join(temporary.path, "run-"))).run(bundle);
   }
   return [...searches.values()].flatMap(({ result, checks }) =>
     result === undefined ? [] : { ...result, report: { ...result.report, ...checks } },

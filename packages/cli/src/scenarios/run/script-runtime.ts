@@ -3,11 +3,11 @@
 // What the first start wrote to an existing cluster remains.
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { constants, tmpdir } from "node:os";
+import { existsSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { extname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { promisify } from "node:util";
+import { convertProcessSignalToExitCode, promisify } from "node:util";
 import { setEnvironmentData } from "node:worker_threads";
 import { escapeControls, KvorumError } from "@kvorum/base";
 import {
@@ -144,12 +144,12 @@ async function runInDeno(
     const found = version ?? "none in the project or on the PATH";
     return { kind: "unavailable", message: `install Deno ${DENO_VERSION_MIN} or newer (found ${found})` };
   }
-  const temporaryDirectory = mkdtempSync(join(tmpdir(), "kvorum-script-"));
+  using temporary = mkdtempDisposableSync(join(tmpdir(), "kvorum-script-"));
   const parent: NodeParent = {
     execPath: process.execPath,
     variables: Object.keys(process.env),
     monotonicOriginMs: measureHrtimeOriginMs(),
-    resultFile: join(temporaryDirectory, "attempt.json"),
+    resultFile: join(temporary.path, "attempt.json"),
   };
   const child = spawn(execPath, [...command.args, DENO_MAIN.href, pathToFileURL(PROGRAM).href, ...argv], {
     stdio: "inherit",
@@ -162,7 +162,7 @@ async function runInDeno(
   }
   try {
     const [code, signal]: readonly (number | NodeJS.Signals | null)[] = await once(child, "exit");
-    context.setExitCode((typeof signal === "string" ? 128 + constants.signals[signal] : code) as ExitCode);
+    context.setExitCode((typeof signal === "string" ? convertProcessSignalToExitCode(signal) : code) as ExitCode);
     if (existsSync(parent.resultFile)) {
       const attempt: Attempt = JSON.parse(readFileSync(parent.resultFile, "utf8"));
       if (attempt.kind === "started" && code === 0) {
@@ -177,7 +177,6 @@ async function runInDeno(
     for (const signal of SIGNALS) {
       process.off(signal, forward);
     }
-    rmSync(temporaryDirectory, { recursive: true, force: true });
   }
 }
 

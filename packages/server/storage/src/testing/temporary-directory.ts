@@ -1,5 +1,5 @@
 // A temporary directory, removed when its test ends.
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtempDisposable } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
@@ -7,7 +7,6 @@ export interface TemporaryDirectory extends AsyncDisposable {
   readonly path: string;
 }
 
-export async function createTemporaryDirectory(): Promise<TemporaryDirectory> {
-  const path = await mkdtemp(join(tmpdir(), "kvorum-storage-"));
-  return { path, [Symbol.asyncDispose]: () => rm(path, { recursive: true, force: true }) };
+export function createTemporaryDirectory(): Promise<TemporaryDirectory> {
+  return mkdtempDisposable(join(tmpdir(), "kvorum-storage-"));
 }
