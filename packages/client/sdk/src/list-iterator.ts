@@ -118,8 +118,7 @@ export class KvListIterator<T> implements AsyncIterableIterator<KvEntry<T>> {
  * prefix, in padded base64url. It is valid only for the selector and direction that produced it.
  */
 function encodeCursor(range: ListRange, key: Uint8Array): string {
-  const text = Buffer.from(key.subarray(range.commonPrefix.length)).toString("base64url");
-  return text.padEnd(4 * Math.ceil(text.length / 4), "=");
+  return key.subarray(range.commonPrefix.length).toBase64({ alphabet: "base64url" });
 }
 
 /**
@@ -130,7 +129,7 @@ function rangeAfterCursor(range: ListRange, cursor: string, reverse: boolean): L
   if (typeof cursor !== "string" || cursor.length % 4 !== 0 || !BASE64URL_PATTERN.test(cursor)) {
     throw new TypeError("invalid cursor");
   }
-  const key = concatBytes([range.commonPrefix, Buffer.from(cursor, "base64url")]);
+  const key = concatBytes([range.commonPrefix, Uint8Array.fromBase64(cursor, { alphabet: "base64url" })]);
   return rangeAfterKey(range, key, reverse);
 }
 

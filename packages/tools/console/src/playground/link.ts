@@ -26,7 +26,7 @@ export function momentOf(
 export async function fragmentOf(moment: Moment): Promise<string> {
   const json = new Blob([JSON.stringify(moment)]);
   const bytes = await new Response(json.stream().pipeThrough(new CompressionStream("deflate-raw"))).bytes();
-  const fragment = PREFIX + base64UrlFrom(bytes);
+  const fragment = PREFIX + bytes.toBase64({ alphabet: "base64url", omitPadding: true });
   if (fragment.length > FRAGMENT_CHARACTERS_MAX || json.size > MOMENT_BYTES_MAX) {
     throw new KvorumError(
       "invalid_argument",
@@ -49,7 +49,7 @@ export async function valueOfFragment(fragment: string): Promise<unknown> {
     );
   }
   try {
-    return JSON.parse(await inflate(bytesFromBase64Url(fragment.slice(PREFIX.length))));
+    return JSON.parse(await inflate(Uint8Array.fromBase64(fragment.slice(PREFIX.length), { alphabet: "base64url" })));
   } catch (cause) {
     if (cause instanceof KvorumError) {
       throw cause;
@@ -74,14 +74,4 @@ async function inflate(bytes: Uint8Array<ArrayBuffer>): Promise<string> {
     text += decoder.decode(part, { stream: true });
   }
   return text + decoder.decode();
-}
-
-function base64UrlFrom(bytes: Uint8Array): string {
-  const text = Array.from(bytes, (byte) => String.fromCharCode(byte)).join("");
-  return btoa(text).replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/u, "");
-}
-
-function bytesFromBase64Url(text: string): Uint8Array<ArrayBuffer> {
-  const binary = atob(text.replaceAll("-", "+").replaceAll("_", "/"));
-  return Uint8Array.from(binary, (character) => character.charCodeAt(0));
 }

@@ -1,5 +1,5 @@
 // A browser shim for Node's Buffer: only the string conversions that the SDK and the histograms use.
-type Encoding = "latin1" | "utf16le" | "base64" | "base64url";
+type Encoding = "latin1" | "utf16le" | "base64";
 
 class BrowserBuffer extends Uint8Array<ArrayBuffer> {
   write(text: string, encoding: Encoding): void {
@@ -7,16 +7,13 @@ class BrowserBuffer extends Uint8Array<ArrayBuffer> {
   }
 
   override toString(encoding: Encoding = "latin1"): string {
-    const text = Array.from(this, (byte) => String.fromCharCode(byte)).join("");
     switch (encoding) {
       case "latin1":
-        return text;
+        return Array.from(this, (byte) => String.fromCharCode(byte)).join("");
       case "utf16le":
         return Array.from(new Uint16Array(this.slice().buffer), (unit) => String.fromCharCode(unit)).join("");
       case "base64":
-        return btoa(text);
-      case "base64url":
-        return btoa(text).replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/u, "");
+        return this.toBase64();
     }
   }
 }
@@ -31,8 +28,9 @@ function bufferFrom(data: string | Uint8Array | ArrayBuffer, start?: number | En
   if (start === "utf16le") {
     return new BrowserBuffer(Uint16Array.from(data.split(""), (unit) => unit.charCodeAt(0)).buffer);
   }
-  const text = start === "latin1" ? data : atob(data.replaceAll("-", "+").replaceAll("_", "/"));
-  return BrowserBuffer.from(text, (character: string) => character.charCodeAt(0));
+  return start === "latin1"
+    ? BrowserBuffer.from(data, (character: string) => character.charCodeAt(0))
+    : BrowserBuffer.from(Uint8Array.fromBase64(data));
 }
 
 Object.assign(globalThis, { Buffer: { from: bufferFrom } });
