@@ -1,5 +1,5 @@
 // Parses a YAML file and keeps source positions, so that errors report line and column.
-import type { KvorumError } from "@kvorum/base";
+import { KvorumError } from "@kvorum/base";
 import {
   type Document,
   isAlias,
@@ -163,8 +163,7 @@ function toValue(document: Document.Parsed, fileName: string): unknown {
   try {
     return document.toJS();
   } catch (thrown) {
-    const message = thrown instanceof Error ? thrown.message : String(thrown);
-    throw configError([{ place: `${fileName}:1:1`, message }]);
+    throw configError([{ place: `${fileName}:1:1`, message: KvorumError.from(thrown).message }]);
   }
 }
 

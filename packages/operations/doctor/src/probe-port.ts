@@ -1,8 +1,10 @@
 // Probes a port step by step, since gRPC would report only that the connection failed.
+
 import { once } from "node:events";
 import { connect, isIP } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { expiryOfChain } from "@kvorum/access";
+import { codeOf } from "@kvorum/base";
 import type { DatacenterRecord } from "@kvorum/launchers";
 import { socketLookup } from "@kvorum/protocol";
 import { DOCTOR_TIMEOUT_MS } from "./limits.ts";
@@ -41,7 +43,7 @@ export async function probeHandshake(node: DatacenterRecord, port: number): Prom
     if (signal.aborted) {
       return { address, kind: "closed", code: "ETIMEDOUT" };
     }
-    const code = String(error instanceof Error && "code" in error ? error.code : error);
+    const code = String(codeOf(error) ?? error);
     // A forwarded port accepts a connection, and then closes it if its node is down.
     return { address, kind: isOpen && code !== "ECONNRESET" ? "untrusted" : "closed", code };
   }

@@ -122,7 +122,7 @@ function decodeObject<T>(
   try {
     return decode(bytes);
   } catch (error) {
-    throw refusal(`damaged: ${error instanceof Error ? error.message : error}`);
+    throw refusal(`damaged: ${KvorumError.from(error).message}`);
   }
 }
 

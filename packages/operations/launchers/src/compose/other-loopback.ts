@@ -1,7 +1,7 @@
 // Recognizes an engine whose 127.0.0.1 is not this command's. Its healthy containers then look like a cluster that does not respond.
 import { once } from "node:events";
 import { connect } from "node:net";
-import { KvorumError, shellWord } from "@kvorum/base";
+import { codeOf, KvorumError, shellWord } from "@kvorum/base";
 import { HEALTH_TIMEOUT_MS } from "../limits.ts";
 import { type ClusterRecord, type DatacenterRecord, grpcAddressOf } from "../live/cluster-record.ts";
 import { type ComposeProject, listHealthyPorts } from "./compose-containers.ts";
@@ -41,7 +41,7 @@ async function isClosed({ host, grpcPort }: DatacenterRecord): Promise<boolean> 
     await once(socket, "connect", { signal: AbortSignal.timeout(HEALTH_TIMEOUT_MS) });
     return false;
   } catch (error) {
-    return error instanceof Error && "code" in error && error.code === "ECONNREFUSED";
+    return codeOf(error) === "ECONNREFUSED";
   } finally {
     socket.destroy();
   }
