@@ -77,6 +77,13 @@ test.each([BUILT, "kvorum/packages/tools/console/dist"])(
   },
 );
 
+test.each([BUILT, "kvorum/packages/tools/console/dist"])(
+  "dependencies: %s has the coastlines' licence",
+  (directory) => {
+    expect(project.licenseOf(directory, "kvorum's coastlines")).toMatch(/Michael Bostock.*Permission to use/s);
+  },
+);
+
 test("dependencies: tsc accepts a new script in a project that did not install Node's types", async () => {
   await project.mustRun(KVORUM, "scenario", "new", "lag.mts");
   const tsc = join(REPOSITORY_DIRECTORY, "node_modules", ".bin", "tsc");

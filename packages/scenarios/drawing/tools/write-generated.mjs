@@ -1,6 +1,7 @@
 // Writes what the sources of this package need as data: `npm run generate -w @kvorum/drawing`.
 //
 // - src/map/land-outline.json: the coasts of the world as one SVG path, so that drawing a map needs no data set.
+// - src/map/land-outline.notice.txt: their licence, which the build copies to `third-party-licenses`.
 // - src/style/style.json: the text of the style sheets, for pages that are rendered without a bundler.
 import { readFileSync, writeFileSync } from "node:fs";
 import { geoPath } from "d3-geo";
@@ -10,7 +11,12 @@ import { projection } from "../src/map/projection.ts";
 
 const source = new URL("../src/", import.meta.url);
 
-write("map/land-outline.json", { path: outline() });
+const notice = `kvorum's coastlines are projected from Natural Earth (public domain), as converted by world-atlas under the ISC licence:
+
+${readFileSync(new URL(import.meta.resolve("world-atlas/LICENSE")), "utf8")}`;
+
+write("map/land-outline.json", { notice: notice.replaceAll(/\s+/g, " ").trim(), path: outline() });
+writeFileSync(new URL("map/land-outline.notice.txt", source), notice);
 write("style/style.json", {
   text: readFileSync(new URL("style/style.css", source), "utf8"),
   profile: readFileSync(new URL("style/profile.css", source), "utf8"),
