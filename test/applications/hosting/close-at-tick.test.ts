@@ -69,6 +69,21 @@ test.for(RUNTIMES)("%s: a tick finishes if the test advances a little further", 
   expect((await runTest(runtime, program)).result).toBe(true);
 });
 
+test("a job that sleeps at a close never resumes, unless the test advances past its sleep", async () => {
+  const program = `const result = [];
+    for (const waitMs of [60_000, 61_000]) {
+      let isRunning = false;
+      const job = async () => { isRunning = true; try { await sleep(500); } finally { isRunning = false; } };
+      const remote = await createCluster("local");
+      routeOpenKv(remote, { virtualTime: true });
+      setInterval(job, 60_000);
+      await remote.advance(waitMs);
+      await remote.close();
+      result.push(isRunning);
+    }`;
+  expect((await runTest("node", program)).result).toEqual([true, false]);
+});
+
 test.for(RUNTIMES)(
   "%s: a teardown gets the error of the last tick, and other rejections are still reported",
   async (runtime) => {
