@@ -4,7 +4,7 @@ import { readdirSync } from "node:fs";
 import { createRequire } from "node:module";
 import { expect, test } from "vitest";
 import { PROGRAM, Project, type Runtime } from "./project.ts";
-import { script } from "./run-script.ts";
+import { run, script } from "./run-script.ts";
 
 const PORT = 'const port = require("node:worker_threads").parentPort;';
 const TSX = JSON.stringify(createRequire(import.meta.url).resolve("tsx/cjs"));
@@ -91,4 +91,19 @@ test.for(["node", "deno"] as const)("on %s, workers answer as they do without kv
   const plain = await project.run([runtime, ...(runtime === "node" ? flags : ["run", "-A"]), "plain.mjs"]);
   expect(plain.stderr.match(/^= .*/gm), plain.stderr).toHaveLength(cases.length);
   expect(guarded.stderr.match(/^= .*/gm), guarded.stderr).toEqual(plain.stderr.match(/^= .*/gm));
+});
+
+test("a script that tsx compiles may send a function to a worker as text", async () => {
+  const play = `async () => {
+    const { Worker } = process.getBuiltinModule("node:worker_threads");
+    const work = () => {
+      const double = (n: number) => 2 * n;
+      process.getBuiltinModule("node:worker_threads").parentPort.postMessage(double(2));
+    };
+    const worker = new Worker("(" + work + ")()", { eval: true });
+    assert.equal(await new Promise((resolve, reject) => worker.on("message", resolve).on("error", reject)), 4);
+  }`;
+  const load = script('workloads: [work("write", (kv) => kv.set(["a"], 1))]', play);
+  const { exitCode, problems, stderr } = await run({ "app.ts": "export {};", "load.ts": load });
+  expect([exitCode, problems], stderr).toEqual([0, []]);
 });

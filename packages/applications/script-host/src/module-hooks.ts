@@ -44,7 +44,8 @@ export function registerModuleHooks(): void {
 
 /**
  * Lets tsx compile from now on, if the script needs it. tsx knows enums, JSX, imports of types without `type`, imports without a suffix,
- * and tsconfig.json. Node alone starts faster, so it runs a script that needs no more than stripped types. Call it before any module is evaluated.
+ * and tsconfig.json. But it also compiles every later import of the thread, such as a clone's sources or other test files, and starts slower.
+ * So Node runs a script that needs no more than stripped types. Call it before any module is evaluated.
  */
 export async function chooseCompiler(script: string): Promise<void> {
   if (hasCompiler || !needsCompiler(script)) {

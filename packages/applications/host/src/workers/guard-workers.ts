@@ -29,7 +29,7 @@ function guardStarts(parts: Parts, findRules: FindRules, preloadPath: string): v
   const threads = process.getBuiltinModule("node:worker_threads");
   const isDeno = "deno" in process.versions;
   const moduleOf = (source: string): string => `data:text/javascript,${encodeURIComponent(source)}`;
-  /** An expression that installs the guard, and whose value is the parts. tsx wraps functions in calls of __name. */
+  /** An expression that installs the guard, and whose value is the parts. */
   const guardOf = (rules: StoreRules): string => {
     const texts = Object.entries(parts).map(([name, part]) => `${name}: ${part}`);
     const install =
@@ -37,7 +37,9 @@ function guardStarts(parts: Parts, findRules: FindRules, preloadPath: string): v
     const values = `{ ${texts} }, ${JSON.stringify(rules)}, ${JSON.stringify(preloadPath)}`;
     // The declarations of an eval worker are global, so they would hide these from the guard's later calls.
     const globals = "{ Error, JSON, Map, Math, Object, Proxy, Reflect, String, URL, process }";
-    return `((__name, ${globals}) => (${install})(${values}))((named) => named, globalThis)`;
+    // tsx wraps functions in calls of __name, also those that the script sends to its worker as text.
+    const name = "globalThis.__name ??= (named) => named";
+    return `((__name, ${globals}) => (${install})(${values}))(${name}, globalThis)`;
   };
   /** The specifier is a literal, so that a worker without permissions may import it. */
   const wrapperOf = (own: WorkerModule, rules: StoreRules): string => {
