@@ -7,8 +7,10 @@ import { WORKER_POLL_MS, WORKER_START_MS_MAX } from "../limits.ts";
 export const PROBE_KEY = "kvorum.probe";
 
 export interface Pong {
-  /** The number of the latest ping that it answers; infinite once the worker has closed itself. */
+  /** The number of the latest ping that it answers. */
   readonly ping: number;
+  /** The worker has closed itself, and answers no further ping. */
+  readonly hasClosed: boolean;
   /** A timer or a socket may still wake the worker. */
   readonly mayContinue: boolean;
 }
@@ -39,7 +41,7 @@ function installProbe({ key, webUrl, pollMs, startMsMax }: ProbeSettings): void 
   const post = port.postMessage.bind(port);
   const startedAtMs = performance.now();
   let pings = threads?.getEnvironmentData(key) as Int32Array | undefined;
-  let [answered, inFlight, hasWebListener] = [0, 0, false];
+  let [answered, inFlight, hasWebListener, hasClosed] = [0, 0, false, false];
 
   const wrap = (target: Record<string, Call>, name: string, around: (real: Call, values: unknown[]) => unknown) => {
     const apply = (real: Call, self: unknown, values: unknown[]) =>
@@ -62,10 +64,10 @@ function installProbe({ key, webUrl, pollMs, startMsMax }: ProbeSettings): void 
     return result instanceof Promise ? result.finally(finish) : result;
   };
   const answer = (ping: number): void => {
-    if (ping > answered) {
+    if (ping > answered || hasClosed) {
       answered = ping;
       const mayContinue = process.getActiveResourcesInfo().some((kind) => kind !== "MessagePort");
-      post({ [key]: { ping, mayContinue } });
+      post({ [key]: { ping, hasClosed, mayContinue } });
     }
   };
   const isBusy = (): boolean => {
@@ -96,8 +98,13 @@ function installProbe({ key, webUrl, pollMs, startMsMax }: ProbeSettings): void 
       return real(...values);
     });
     // The parent of a web worker gets no event for these.
-    wrap(scope, "close", (real) => [answer(Number.POSITIVE_INFINITY), real()][1]);
-    wrap(scope.Deno, "exit", (real, values) => [answer(Number.POSITIVE_INFINITY), real(...values)][1]);
+    const close = (real: Call, values: unknown[]): unknown => {
+      hasClosed = true;
+      answer(answered);
+      return real(...values);
+    };
+    wrap(scope, "close", close);
+    wrap(scope.Deno, "exit", close);
   } else if (pings !== undefined) {
     // The worker's own workers and child processes would inherit these.
     threads?.setEnvironmentData(key, undefined);

@@ -31,7 +31,7 @@ export class WorkerWatch {
   #wait: { readonly tracker: RealWorkTracker } | undefined;
   /** For each message without an answer, a function that tells its sender's tracker that the wait for it has ended. */
   #unanswered: (() => void)[] = [];
-  #pong: Pong = { ping: 0, mayContinue: true };
+  #pong: Pong = { ping: 0, hasClosed: false, mayContinue: true };
   /** Counts what may have changed the worker's state. */
   #changes = 0;
   #giveUpAtMs = 0;
@@ -41,7 +41,7 @@ export class WorkerWatch {
 
   constructor(worker: WatchedWorker) {
     this.#worker = worker;
-    this.#work = { name: worker.name, kind: "local", mayBeEndless: true };
+    this.#work = createWork(worker);
   }
 
   onStart(tracker: RealWorkTracker): void {
@@ -97,7 +97,7 @@ export class WorkerWatch {
 
   #track(tracker: RealWorkTracker): void {
     this.#giveUpAtMs = realTime.nowMs() + WORKER_WAIT_MS_MAX;
-    this.#work = { ...this.#work };
+    this.#work = createWork(this.#worker);
     this.#onChange();
     // Another tracker takes over, since the earlier one may belong to a run that has ended.
     if (this.#wait?.tracker !== tracker) {
@@ -147,14 +147,17 @@ export class WorkerWatch {
 
   async #isIdle(isOutdated: () => boolean): Promise<boolean> {
     const { ping, futileWaits } = this.#worker;
-    const sent = this.#state === "terminating" ? Number.POSITIVE_INFINITY : ping?.();
-    if (sent !== undefined) {
-      await this.#sleep(this.#giveUpAtMs - realTime.nowMs(), () => isOutdated() || this.#pong.ping >= sent);
-      if (isOutdated() || this.#pong.ping < sent) {
+    // A terminating worker gets no ping: it is busy until it has ended.
+    const isTerminating = this.#state === "terminating";
+    const sent = isTerminating ? undefined : ping?.();
+    if (isTerminating || sent !== undefined) {
+      const hasAnswered = (): boolean => this.#pong.hasClosed || (sent !== undefined && this.#pong.ping >= sent);
+      await this.#sleep(this.#giveUpAtMs - realTime.nowMs(), () => isOutdated() || hasAnswered());
+      if (isOutdated() || !hasAnswered()) {
         return false;
       }
     }
-    if (this.#pong.ping === Number.POSITIVE_INFINITY) {
+    if (this.#pong.hasClosed) {
       this.#state = "ended";
       return true;
     }
@@ -226,4 +229,9 @@ export class WorkerWatch {
       check();
     }
   }
+}
+
+/** A tracker measures how long a worker is busy per object, so each start, message and termination gets a new one. */
+function createWork({ name }: WatchedWorker): RealWork {
+  return { name, kind: "local", mayBeEndless: true };
 }
