@@ -104,14 +104,19 @@ const load: LoadHookSync = (url, context, next) => {
   if (built !== undefined) {
     return { format: "module", source: rewrite?.(built) ?? built, shortCircuit: true };
   }
-  // Without a source, Deno compiles the file itself. If `next` got another URL, it takes the file from there, and analyzes it first.
-  const fileUrl = redirected.has(url) ? `${url}#` : url.replace(QUERY, "");
-  const sourceUrl = rewrite === undefined ? fileUrl : rewrittenUrl(new URL(url), rewrite);
+  const sourceUrl = rewrite === undefined ? fileUrlOf(url) : rewrittenUrl(new URL(url), rewrite);
   if (sourceUrl !== url) {
+    // Called for its effect: Deno analyzes this URL, and takes the module's source from there.
     next(sourceUrl, context);
   }
+  // Without a source, Deno compiles the file itself.
   return { format: undefined, shortCircuit: true };
 };
+
+/** A redirected module is analyzed only if `next` gets another URL. An empty fragment makes one that names the same file. */
+function fileUrlOf(moduleUrl: string): string {
+  return redirected.has(moduleUrl) ? `${moduleUrl}#` : moduleUrl.replace(QUERY, "");
+}
 
 /** Deno compiles no source that a hook returns, but it does compile a data URL. The module keeps its own URL. */
 function rewrittenUrl(file: URL, rewrite: (source: string) => string): string {

@@ -1,6 +1,12 @@
 // Repeats a concurrent run to gather the evidence for its verdict.
 //
 // A repetition takes time and changes the application's memory, so each is made only if its result can change the verdict.
+//
+// An outcome is compared with those of the serial orders in up to three forms, and verdict.ts has an example of each:
+//
+// masked    Values that change in a repetition, such as ids and timestamps, are hidden. A key is *opaque* if that hides its whole value.
+// pinned    The clock stands still and each request always draws the same random values, so nothing needs to be hidden.
+// sampled   Each run is repeated several times, and only the facts that are true of all its repetitions are compared.
 import { covers, keyId } from "../model/footprint.ts";
 import {
   type Diagnosis,
