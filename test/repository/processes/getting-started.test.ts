@@ -1,18 +1,20 @@
 // A new user's first hour: what commands print when a cluster is broken on purpose, and what they suggest next. Nothing
 // waits for a timeout: the answers come from the cluster's record and processes.
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test } from "vitest";
 import { statusWhen, upThreeRegions } from "../../support/failover.ts";
 import { Workplace } from "../../support/kvorum.ts";
 
-const workplace = new Workplace();
+let workplace: Workplace;
 
-beforeAll(async () => {
+// Each test has its own cluster, whose replicas all have the key ["a"].
+beforeEach(async () => {
+  workplace = new Workplace();
   await upThreeRegions(workplace);
+  await workplace.json("set", '["a"]', "1");
+  await statusWhen(workplace, ({ datacenters }) => new Set(datacenters.map((it) => it.appliedIndex)).size === 1);
 });
 
-afterAll(async () => {
-  await workplace[Symbol.asyncDispose]();
-});
+afterEach(() => workplace[Symbol.asyncDispose]());
 
 /** The exit code and message of a failing command, without colours and indentation. */
 async function refusal(...words: readonly string[]): Promise<readonly [number | null, string]> {
@@ -21,9 +23,9 @@ async function refusal(...words: readonly string[]): Promise<readonly [number | 
 }
 
 test("get and set: print their duration", async () => {
-  expect((await workplace.run("set", '["a"]', "1")).stdout).toMatch(/ in [\d.]+ ms, durable in /);
+  expect((await workplace.run("set", '["a"]', "2")).stdout).toMatch(/ in [\d.]+ ms, durable in /);
   expect((await workplace.run("get", '["a"]', "--region", "west")).stdout).toMatch(/served by east-\w in [\d.]+ ms/);
-  expect(await workplace.json("get", '["a"]')).toMatchObject({ value: 1, tookMs: expect.any(Number) });
+  expect(await workplace.json("get", '["a"]')).toMatchObject({ value: 2, tookMs: expect.any(Number) });
 });
 
 test("a partitioned region: a strong read names the leader, the local replica answers, and status shows the partition", async () => {
@@ -74,7 +76,7 @@ test("a second up --new-ports: names the running cluster and how to address it",
   const { exitCode, stderr } = await workplace.run("up", "--topology", "local", "--detach", "--new-ports");
   expect(exitCode).toBe(0);
   const [, other = ""] = /a cluster is already running here: .*\n.* kvorum status --cluster (\S+),/.exec(stderr) ?? [];
-  expect(await workplace.json("status", "--cluster", other)).toMatchObject({ primaryRegion: "west" });
+  expect(await workplace.json("status", "--cluster", other)).toMatchObject({ primaryRegion: "east" });
   const { stdout } = await workplace.run("down");
   expect(stdout).toMatch(/^stopped 3 datacenters; .*\nstill running here: /);
 });
