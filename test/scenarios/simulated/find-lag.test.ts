@@ -1,5 +1,5 @@
 // `sweep --find lag`, `--lag` on scenarios, and the line that calls the default a best case. Every threshold is calculated by hand.
-import { readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Report } from "@kvorum/report";
 import { findingsOf, type Sweep } from "@kvorum/sweep";
@@ -126,6 +126,14 @@ test.for([
   const all = logged(readFileSync(join(place.directory, "out", file), "utf8"));
   expect(all.length).toBeGreaterThan(20);
   expect([all.slice(0, shown), all.length % 3]).toEqual([logged(stdout), 0]);
+});
+
+test("run: a console method that a script replaces while it loads still gets the calls", async () => {
+  const teardown = 'teardown: () => { if (errors.length > 0) throw new Error("logged " + errors[0]); },';
+  await using place = placeWith({ run: 'console.error("a complaint")', fields: teardown });
+  appendFileSync(join(place.directory, "app.ts"), "const errors = []; console.error = (text) => errors.push(text);");
+  const { exitCode, stdout } = await place.run("run", "app.ts", "--on", "sim");
+  expect([exitCode, stdout]).toEqual([1, expect.stringContaining("logged a complaint")]);
 });
 
 test("run --lag: delays every replica region but one that is named, and the report's command repeats it", async () => {

@@ -23,14 +23,17 @@ interface LoggedConsole extends Disposable {
 type Diversion = "stderr" | ConsoleLog;
 
 const DIVERSION = "kvorum.consoleDiversion";
+const ORIGINAL_MEMBERS: ReadonlyMap<string, unknown> = new Map(Object.entries(console));
 
 /** Diverts the console until the result is disposed. Workers that start meanwhile are diverted too, if they call `inheritDivertedConsole`. */
 export function divertConsole(diversion: Diversion): Disposable {
   const before = globalThis.console;
   const diverted = diversion === "stderr" ? new Console(process.stderr) : createLoggingConsole(diversion);
-  // Only the global console has members such as Console and timeStamp.
-  const missing = Object.entries(before).filter(([name]) => !(name in diverted));
-  globalThis.console = Object.assign(diverted, Object.fromEntries(missing));
+  // Only the global console has members such as Console and timeStamp, and the methods that a script replaced while it loaded.
+  const kept = Object.entries(before).filter(
+    ([name, member]) => !(name in diverted) || member !== ORIGINAL_MEMBERS.get(name),
+  );
+  globalThis.console = Object.assign(diverted, Object.fromEntries(kept));
   setEnvironmentData(DIVERSION, diversion);
   return {
     [Symbol.dispose]: () => {
