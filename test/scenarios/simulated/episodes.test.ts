@@ -136,6 +136,13 @@ test("episodes: the outage of a region that writes rarely is a lower bound in ev
   expect(findUnexplainedNumbers(report)).toEqual([]);
 });
 
+test("episodes: an outage that a probe sees until the end has no upper bound from calls that still wait", async () => {
+  const timeline = [{ at: "1s", fault: { kind: "kill", target: "west" } }];
+  const report = await run({ duration: "4s", timeline, probes: { availability: {} } });
+  expect(report.outages).toMatchObject([{ rtoMs: null }]);
+  expect(report.outages[0]?.unmeasured).toBeUndefined();
+});
+
 test("episodes: the headline names only the faults that coincided with its effect", async () => {
   const report = await run({
     duration: "12s",

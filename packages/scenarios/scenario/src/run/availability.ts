@@ -13,15 +13,17 @@ import type { MetricContext, RegionAvailability } from "./sampling-ports.ts";
  */
 export function availabilityOf(
   { scenario, primaryRegion }: { readonly scenario: Scenario; readonly primaryRegion: Region },
-  { availability, writes, recorder, faults, failovers, nodeMeasurements, record }: Findings,
+  { availability, writes, recorder, faults, failovers, nodeMeasurements, record, plan }: Findings,
   rttMs: CheckedMetrics["rttMs"],
 ): Pick<MetricContext, "availability" | "otherAvailability"> {
   const { originAtMs } = recorder;
   const causes = { faults, events: eventsOf(nodeMeasurements, originAtMs) };
+  // The load also waits for its last calls, but starts no write meanwhile.
+  const lastStartMs = Math.min(plan.totalMs, record.loadEndMs - originAtMs);
   const contextOf = (region: string, own: readonly AvailabilitySample[]): RegionAvailability["context"] => ({
     ...causes,
     region,
-    unobserved: unobservedPeriodsOf(own, record.loadEndMs - originAtMs),
+    unobserved: unobservedPeriodsOf(own, lastStartMs),
   });
   const forcedTo = failovers.findLast(({ forced }) => forced)?.toRegion;
   const primaryRegions = forcedTo === undefined ? [primaryRegion] : [forcedTo, primaryRegion];
