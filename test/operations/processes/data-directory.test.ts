@@ -1,6 +1,6 @@
 // Where `--data` puts a cluster, and what Git sees of it.
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type UpDocument, Workplace } from "../../support/kvorum.ts";
@@ -38,6 +38,19 @@ test("--data: Git ignores a new or restored directory, until the user removes th
   await up(place, "--data", "data");
   expect(git(place, "status", "--porcelain")).toContain("?? data/");
   expect(listTokenFiles(place)).toEqual([]);
+});
+
+test("cert: Git ignores the keys and tokens, also those that a rotation keeps in a subdirectory", async () => {
+  await using place = new Workplace();
+  git(place, "init", "--quiet");
+  await place.json("cert", "--out", "certs");
+  mkdirSync(join(place.directory, "certs", "old"));
+  for (const name of ["ca.crt", "ca.key", "root.token"]) {
+    copyFileSync(join(place.directory, "certs", name), join(place.directory, "certs", "old", name));
+  }
+  const untracked = git(place, "ls-files", "--others", "--exclude-standard");
+  expect(untracked).toContain("certs/old/ca.crt");
+  expect(untracked).not.toMatch(/\.(key|token)$/m);
 });
 
 test("--data: the root of a repository is not ignored, but the files with its token are", async () => {

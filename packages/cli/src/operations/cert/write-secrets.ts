@@ -35,7 +35,7 @@ export async function writeSecrets(plan: SecretsPlan): Promise<WrittenSecrets> {
   const { directory, cluster, expiresAt } = plan;
   const datacenters = plan.datacenters.map((datacenter) => ({ datacenter, hosts: hostsOf(datacenter, plan) }));
   requireOutputDirectory(directory);
-  // By pattern, since users save further tokens here.
+  // By pattern, since users save further tokens here, and old keys in subdirectories.
   for (const pattern of ["*.key", "*.token"]) {
     ignorePatternInGit(directory, pattern);
   }

@@ -5,13 +5,12 @@ import { writeToFile } from "../disk/write-to-file.ts";
 
 /** Call it before writing the file. */
 export function ignoreFileInGit(path: string): void {
-  ignorePatternInGit(dirname(path), basename(path).replaceAll(/[\\*?[ ]/g, "\\$&"));
+  ignorePatternInGit(dirname(path), `/${basename(path).replaceAll(/[\\*?[ ]/g, "\\$&")}`);
 }
 
 /** Adds a rule to the directory's .gitignore, unless that has the rule or ignores everything. The user's own rules stay. */
-export function ignorePatternInGit(directory: string, pattern: string): void {
+export function ignorePatternInGit(directory: string, rule: string): void {
   const rulesPath = join(directory, ".gitignore");
-  const rule = `/${pattern}`;
   mkdirSync(directory, { recursive: true });
   const rules = existsSync(rulesPath) ? readFileSync(rulesPath, "utf8") : "";
   if (!rules.split(/\r?\n/).some((line) => line === "*" || line === rule)) {
