@@ -23,7 +23,7 @@ test("compareReports: a report does not differ from itself", () => {
   ]);
 });
 
-test("compareReports: routes are no difference if one report is from before they were measured", () => {
+test("compareReports: a route is compared if both runs have it", () => {
   const { region, writeMs: routeMs } = VIRGINIA;
   const route = {
     name: "GET /",
@@ -37,7 +37,9 @@ test("compareReports: routes are no difference if one report is from before they
   };
   const withRoutes = { ...SAMPLE_REPORT, routes: [route] };
   expect(compareReports(SAMPLE_REPORT, withRoutes).isDifferent).toBe(false);
-  expect(compareReports(withRoutes, { ...withRoutes, routes: [{ ...route, name: "GET /a" }] }).isDifferent).toBe(true);
+  expect(compareReports(withRoutes, { ...withRoutes, routes: [{ ...route, name: "GET /a" }] }).isDifferent).toBe(false);
+  const slower = { ...route, routeMs: { ...routeMs, p50: 10 * routeMs.p50, p99: 10 * routeMs.p99 } };
+  expect(compareReports(withRoutes, { ...withRoutes, routes: [slower] }).isDifferent).toBe(true);
 });
 
 /** Writes of Virginia, drawn from an exponential distribution with a floor. */

@@ -98,10 +98,8 @@ const NO_FAULT = "no fault";
 
 export function compareReports(a: Report, b: Report): Comparison {
   const sides = regionPairs(a, b).map(([rowA, rowB]): Sides => [sideOf(a, rowA), sideOf(b, rowB)]);
-  // An earlier release measured no routes, which is no difference between the runs.
-  const hasRoutes = a.routes !== undefined && b.routes !== undefined;
   const figures = sides.flatMap((pair) => [
-    ...(hasRoutes ? routeComparisons(pair) : []),
+    ...routeComparisons(pair),
     ...functionComparisons(pair),
     ...metricComparisons(pair),
   ]);
@@ -238,8 +236,10 @@ function functionComparisons([a, b]: Sides): readonly MetricComparison[] {
   });
 }
 
+/** Only of the routes that both runs have, since a route's name may contain a value that varies. */
 function routeComparisons([a, b]: Sides): readonly MetricComparison[] {
-  return [...new Set([...a.routes, ...b.routes].map(({ name }) => name))].flatMap((name) => {
+  const namesOf = ({ routes }: Side): Set<string> => new Set(routes.map(({ name }) => name));
+  return [...namesOf(a).intersection(namesOf(b))].flatMap((name) => {
     const samplesOf = ({ routes, find, independentOf }: Side): Samples => {
       const { routeMs: distribution = null, cdf = [] } = routes.find((it) => it.name === name) ?? {};
       return { distribution, cdf, isEstimated: false, find: (it) => find(`routeMs.${it}`, name), independentOf };
