@@ -22,7 +22,7 @@ const COMMON_SUMMARIES: Readonly<Record<string, string>> = {
   down: "stop a cluster",
   status: "show each datacenter's role and replication lag",
   console: "serve the web console of a running cluster",
-  fault: "inject and heal network, process and disk faults",
+  fault: "inject and heal network, lag, process and disk faults",
   demo: "measure replication lag on a new cluster",
   run: "run a scenario or script, and write a report",
   sweep: "run a scenario over a range of settings",
