@@ -42,8 +42,15 @@ export async function checkCatchUpRate({
   }
   const writeFor = async (durationMs: number, everyMs: number): Promise<void> => {
     for (let sinceMs = 0; sinceMs < durationMs; sinceMs += everyMs) {
-      leader.submit(LARGE_WRITE, { clientRegion: leader.status.region }, () => undefined);
-      await time.runUntil(timeline.nowMs + everyMs);
+      const { lastIndex, region: clientRegion } = leader.status;
+      let isAnswered = false;
+      leader.submit(LARGE_WRITE, { clientRegion }, () => {
+        isAnswered = true;
+      });
+      // The rate is counted in entries of one value. Writes that wait for an election together would share one entry.
+      do {
+        await time.runUntil(timeline.nowMs + everyMs);
+      } while (!isAnswered && leader.status.lastIndex === lastIndex);
     }
   };
   const link = { from: region, to: null, bothWays: true };
