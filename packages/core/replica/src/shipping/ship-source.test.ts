@@ -21,6 +21,7 @@ const STATE: SourceState = {
     lastIndex: LAST_INDEX,
     asOfMs: (now) => now,
     leader: parseDatacenterId("near-a"),
+    kind: "voter",
     isLeader: true,
     term: createTerm(1),
     entries: (index) => [{ index, frame: new Uint8Array(FRAME_BYTES) } as Entry],
