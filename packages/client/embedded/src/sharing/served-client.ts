@@ -176,7 +176,7 @@ export class ServedClient {
       } else if (
         isWanted &&
         this.#takesOffers &&
-        this.#withdrawals.mayWithdraw(outcome.deliveries, realTime.nowMs() - submittedAtMs)
+        this.#withdrawals.noteTake(outcome.deliveries, realTime.nowMs() - submittedAtMs) === "withdrawable"
       ) {
         const name = this.#options.leases.offer(listener, operation, outcome.deliveries, () =>
           this.#withdrawals.noteWithdrawal(),

@@ -135,7 +135,7 @@ export class Session {
     this.#gateway.submit(operation, this.#caller.context, (outcome: Outcome) => {
       this.#operationsInFlight -= 1;
       const isTake = outcome.kind === "queue" && isLongPoll(operation);
-      if (isTake && this.#withdrawals.mayWithdraw(outcome.deliveries, monotonicNowMs() - arrivedAtMs)) {
+      if (isTake && this.#withdrawals.noteTake(outcome.deliveries, monotonicNowMs() - arrivedAtMs) === "withdrawable") {
         this.#offer(requestId, outcome.deliveries);
       }
       const isOverUnreadLimit = operation.kind === "read" && this.#outgoingBytes > UNREAD_BYTES_MAX;
