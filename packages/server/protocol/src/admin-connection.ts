@@ -17,11 +17,17 @@ export interface AdminConnection extends AdminCalls {
   close(): void;
 }
 
+interface CallArguments {
+  /** Undefined if the RPC's request is empty. */
+  readonly argument: unknown;
+  readonly timeoutMs: number;
+}
+
 /** Connects lazily at the first call, and reconnects automatically while calls are made. This function never throws. */
 export function connectAdmin(address: string, access: ClientAccess = {}): AdminConnection {
   const open = () => ({
     client: dial(loadServices().Admin, address, access),
-    streams: new Map<string, DuplexCalls<unknown, never>>(),
+    streams: new Map<string, DuplexCalls<unknown, unknown>>(),
     heardAtMs: realTime.nowMs(),
   });
   const calls = new OpenCalls();
@@ -36,7 +42,7 @@ export function connectAdmin(address: string, access: ClientAccess = {}): AdminC
     }
   };
   // A port forwarder may leave a dead connection open, and gRPC waits for a handshake without any timeout.
-  const watch = async (response: Promise<never>): Promise<never> => {
+  const reconnectIfSilent = async (response: Promise<unknown>): Promise<unknown> => {
     const channel = current;
     try {
       const message = await response;
@@ -50,14 +56,13 @@ export function connectAdmin(address: string, access: ClientAccess = {}): AdminC
       throw error;
     }
   };
-  const call = (row: AdminRpc, args: readonly unknown[]): unknown => {
+  const call = (row: AdminRpc, { argument, timeoutMs }: CallArguments): unknown => {
     const { client, streams } = current;
-    const { kind, name, attempt, timeoutMs = ADMIN_TIMEOUT_MS_DEFAULT } = row;
+    const { kind, name, attempt } = row;
     const request = codecOf(row, "request");
-    const [argument, givenMs] = request.isEmpty ? [undefined, ...args] : args;
     const what = {
       attempt: `${typeof attempt === "string" ? attempt : attempt(argument)} at ${address}`,
-      timeoutMs: Number(givenMs ?? (typeof timeoutMs === "number" ? timeoutMs : timeoutMs(argument))),
+      timeoutMs,
       calls,
       plainAddress: access.tls === undefined ? address : undefined,
     };
@@ -68,13 +73,13 @@ export function connectAdmin(address: string, access: ClientAccess = {}): AdminC
     if (kind === "duplex") {
       const stream = streams.get(name) ?? new DuplexCalls(() => Reflect.apply(client[name], client, []));
       streams.set(name, stream);
-      return watch(stream.call(what, request.encode(argument))).then(decode);
+      return reconnectIfSilent(stream.call(what, request.encode(argument))).then(decode);
     }
-    return kind === "unary" ? watch(callUnary<never>(what, start)).then(decode) : callStream(what, start, decode);
+    return kind === "unary" ? reconnectIfSilent(callUnary(what, start)).then(decode) : callStream(what, start, decode);
   };
-  const methods = Object.entries(ADMIN_RPCS).map(([key, row]) => [
+  const methods = Object.entries(ADMIN_RPCS as Record<string, AdminRpc>).map(([key, row]) => [
     key,
-    (...args: unknown[]) => call(row as AdminRpc, args),
+    (...args: unknown[]) => call(row, parseArguments(row, args)),
   ]);
   return {
     ...(Object.fromEntries(methods) as AdminCalls),
@@ -85,4 +90,13 @@ export function connectAdmin(address: string, access: ClientAccess = {}): AdminC
       current.client.close();
     },
   };
+}
+
+/** A method of AdminCalls takes `(argument, timeoutMs?)`, or only `(timeoutMs?)` if its request is empty. */
+function parseArguments(row: AdminRpc, [first, second]: readonly unknown[]): CallArguments {
+  const { argument, givenMs } = codecOf(row, "request").isEmpty
+    ? { argument: undefined, givenMs: first }
+    : { argument: first, givenMs: second };
+  const { timeoutMs = ADMIN_TIMEOUT_MS_DEFAULT } = row;
+  return { argument, timeoutMs: Number(givenMs ?? (typeof timeoutMs === "number" ? timeoutMs : timeoutMs(argument))) };
 }
