@@ -2,10 +2,10 @@
 // time. Without `lazy`, openKv() itself is the first call.
 import { type ClientId, type DatacenterId, isTransient, KvorumError } from "@kvorum/base";
 import { failedOutcome, type Operation, type Outcome, type SequenceRange } from "@kvorum/kv";
+import { onAbort } from "@kvorum/runtime";
 import { BadResource } from "./deno-errors.ts";
 import type { KvConsistencyLevel } from "./kv-types.ts";
 import { OPEN_OVERRUN_MS_MAX, OPEN_RETRY_MS } from "./limits.ts";
-import { onAbort } from "./on-abort.ts";
 import { SYSTEM_CLOCK } from "./remote/client-clock.ts";
 import { pause } from "./remote/polling.ts";
 import type { SubmitReport, Submitter } from "./submitter.ts";

@@ -1,6 +1,6 @@
+export { LinkedAbortController, onAbort } from "./abort-signals.ts";
 export { environment } from "./environment.ts";
 export { isPermitted } from "./is-permitted.ts";
-export { LinkedAbortController } from "./linked-abort-controller.ts";
 export { minimalList } from "./minimal-list.ts";
 export { realTime } from "./real-time.ts";
 export { findCoarseTimerTickMs } from "./timer-resolution.ts";

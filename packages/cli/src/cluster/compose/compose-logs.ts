@@ -8,6 +8,7 @@ import {
   requireEngine,
   streamProgram,
 } from "@kvorum/launchers";
+import { LinkedAbortController } from "@kvorum/runtime";
 import type { CliContext } from "../../frame/cli-context.ts";
 import type { OutputOptions } from "../../frame/run-command.ts";
 import { noContainersText, sortedByName } from "./compose-ps.ts";
@@ -26,12 +27,12 @@ export async function composeLogs(
   const containers = mustSelect(readComposeDirectory(directory), services);
   const width = Math.max(...containers.map(({ name }) => name.length));
   // A closed pipe exits this process, and the `docker logs --follow` of a quiet container would not notice.
-  const ended = new AbortController();
+  const ended = new LinkedAbortController(signal);
   const end = (): void => ended.abort();
   process.once("exit", end);
   const print = async ({ name, service }: Container): Promise<void> => {
     const command = ["docker", "logs", ...(follow ? ["--follow"] : []), name];
-    const exitCode = await streamProgram(command, { signal: AbortSignal.any([signal, ended.signal]) }, (line) =>
+    const exitCode = await streamProgram(command, { signal: ended.signal }, (line) =>
       stdout.write(
         `${json ? JSON.stringify({ container: name, service, line }) : `${paint.faint(`${name.padEnd(width)} |`)} ${line}`}\n`,
       ),

@@ -6,7 +6,7 @@ import { text as readText } from "node:stream/consumers";
 import { isError, isErrorCode, KvorumError } from "@kvorum/base";
 import { DISCOVERY_MEDIA_TYPE } from "@kvorum/kv";
 import type { ClientAccess } from "@kvorum/protocol";
-import { abortedByAny } from "../on-abort.ts";
+import { LinkedAbortController } from "@kvorum/runtime";
 import { redactUrl } from "../redact-url.ts";
 import { type ClusterTarget, parseAddresses } from "../target.ts";
 import { SYSTEM_CLOCK } from "./client-clock.ts";
@@ -73,7 +73,7 @@ async function post({
   timeoutMs,
   signal,
 }: EndpointLookupOptions): Promise<{ readonly response: IncomingMessage; readonly text: string }> {
-  const cancelling = abortedByAny([signal]);
+  const cancelling = new LinkedAbortController(signal);
   const cancelTimer = SYSTEM_CLOCK.callAfter(timeoutMs, () => cancelling.abort(new Error("no answer in time")));
   const authorization = accessToken === undefined ? {} : { authorization: `Bearer ${accessToken}` };
   try {

@@ -2,7 +2,7 @@
 // however many of them wait for it. Each watch still decodes its own entries.
 import { bytesToHex } from "@kvorum/base";
 import { failedOutcome, type Outcome, type WatchOperation } from "@kvorum/kv";
-import { onAbort } from "../on-abort.ts";
+import { onAbort } from "@kvorum/runtime";
 
 type SendPoll = (signal: AbortSignal) => Promise<Outcome>;
 

@@ -1,6 +1,7 @@
 // The Kv API's port over an in-memory replica. It records the operations that it is given.
 import { type DatacenterId, parseClientId } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
+import { LinkedAbortController } from "@kvorum/runtime";
 import { MemoryReplica } from "@kvorum/storage/testing";
 import type { Submitter } from "../submitter.ts";
 
@@ -19,19 +20,20 @@ export class MemorySubmitter implements Submitter {
   }
 
   async submit(operation: Operation, signal: AbortSignal = this.#closing.signal): Promise<Outcome> {
-    const stopSignal = AbortSignal.any([signal, this.#closing.signal]);
+    const stopping = new LinkedAbortController(signal, this.#closing.signal);
+    const stopSignal = stopping.signal;
     if (stopSignal.aborted) {
       return CLOSED;
     }
     this.operations.push(operation);
-    return await new Promise((resolve) => {
+    return await new Promise<Outcome>((resolve) => {
       this.store.submit(
         operation,
         { clientRegion: this.store.member.region, isConnected: () => !stopSignal.aborted },
         resolve,
       );
       stopSignal.addEventListener("abort", () => resolve(CLOSED));
-    });
+    }).finally(() => stopping.unlink());
   }
 
   close(): void {
