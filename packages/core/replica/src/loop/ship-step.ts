@@ -205,20 +205,20 @@ export class Shipping {
     const { membership, participation, roles } = this.#options;
     const { role } = roles();
     const { lineage } = membership;
-    const place = placeOnLineage(lineage, { epoch: pull.lastEpoch, index: createLogIndex(pull.fromIndex - 1) });
     if (membership.knowsItsEpoch && pull.epoch < role.epoch) {
-      return { kind: "diverged", lineage, isLogOnLineage: place.kind === "on" };
+      return { kind: "diverged", lineage };
     }
     // A claimant needs what was promised to it, also from a log without an entry of the epoch that this replica last joined.
     const isOfUse = participation.part.kind === "frozen" || (membership.knowsItsEpoch && pull.epoch === role.epoch);
     if (!isOfUse || !participation.isSourceFor(learner) || this.#couldFormCycle) {
       return { kind: "refuse", reason: this.#refusal };
     }
+    const place = placeOnLineage(lineage, { epoch: pull.lastEpoch, index: createLogIndex(pull.fromIndex - 1) });
     switch (place.kind) {
       case "on":
         return { kind: "serve" };
       case "branch":
-        return { kind: "diverged", lineage, isLogOnLineage: false };
+        return { kind: "diverged", lineage };
       case "later":
         return { kind: "refuse", reason: this.#refusal };
     }
