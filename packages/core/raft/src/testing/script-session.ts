@@ -60,6 +60,7 @@ export class ScriptSession {
     change: (command) => this.#change(command),
     transfer: (command) => this.#transfer(command),
     leave: (command) => this.#env.raft(this.#id(command, 0)).leave(this.#env.now),
+    idle: (command) => this.#env.raft(this.#id(command, 0)).setIdle(command.words[1] === "yes"),
     configuration: (command) => this.#configuration(command),
     run: (command) => this.#run(command),
     settle: (command) => this.#settle(command),
