@@ -1,10 +1,17 @@
 // Tests watches and takes in a Router: where they wait, and how they are woken and ended.
 import { addMs, createEpoch, createLogIndex, createWallMs } from "@kvorum/base";
-import { createVersionstamp } from "@kvorum/keyspace";
+import { createVersionstamp, type Versionstamp } from "@kvorum/keyspace";
 import type { Consistency, Delivery, Operation, Outcome } from "@kvorum/kv";
 import { expect, test } from "vitest";
-import { LONG_POLL_RESERVE_MS, REQUEST_SWEEP_INTERVAL_MS } from "../limits.ts";
-import { elsewhere, here, RouterHarness } from "../testing/router-harness.ts";
+import {
+  FORWARD_QUIET_MS_MAX,
+  LONG_POLL_FORWARD_MS,
+  LONG_POLL_RESERVE_MS,
+  REDIRECTS_MAX,
+  REQUEST_SWEEP_INTERVAL_MS,
+  WATCHES_PARKED_MAX,
+} from "../limits.ts";
+import { elsewhere, leadingHarness, RouterHarness } from "../testing/router-harness.ts";
 
 const TIMEOUT_MS = 5000;
 const KEY = Uint8Array.of(7);
@@ -13,15 +20,9 @@ const WRITTEN = { writtenKeys: [{ database: "", key: KEY, versionstamp: VERSIONS
 const TAKE: Operation = { kind: "queue", step: { kind: "take", messagesMax: 1 }, timeoutMs: TIMEOUT_MS };
 const NOTHING_TAKEN = { kind: "queue", deliveries: [] } as const;
 
-function watch(level: "eventual" | "strong", seen: readonly null[] | null = [null]): Operation {
+function watch(level: "eventual" | "strong", seen: readonly (Versionstamp | null)[] | null = [null]): Operation {
   const consistency: Consistency = { level };
   return { kind: "watch", keys: [KEY], seen, consistency, timeoutMs: TIMEOUT_MS };
-}
-
-function leadingHarness(): RouterHarness {
-  const harness = new RouterHarness();
-  harness.view = { ...harness.view, isLeader: true, leader: here };
-  return harness;
 }
 
 function kindsOf(outcomes: readonly Outcome[]): readonly string[] {
@@ -103,6 +104,8 @@ test("watch: a strong watch waits at the leader, confirms each response, and mov
   harness.iterate();
   expect([harness.snapshots, answer.length]).toEqual([2, 0]);
   harness.view = { ...harness.view, isLeader: false, leader: elsewhere };
+  // Otherwise the loop would not serve reads, and the parked watch would stay here.
+  expect(harness.router.mayHaveReads).toBe(true);
   harness.iterate();
   expect(harness.forwarded).toEqual([`watch to ${elsewhere}`]);
 });
@@ -116,6 +119,92 @@ test("watch: replacing the state wakes all watches; stopping ends them", () => {
   expect(harness.snapshots).toBe(2);
   harness.router.failParked("shutting_down", "stopping");
   expect(kindsOf(answer)).toEqual(["shutting_down"]);
+});
+
+test("watch: one whose key has changed is answered at once", () => {
+  const harness = new RouterHarness();
+  const answer = harness.submit(watch("eventual", [VERSIONSTAMP]));
+  harness.iterate();
+  expect(kindsOf(answer)).toEqual(["read"]);
+});
+
+test("watch: at the limit of parked watches, even the first read of a new one is rejected", () => {
+  const harness = new RouterHarness();
+  const operation = watch("eventual");
+  for (let i = 0; i < WATCHES_PARKED_MAX; i++) {
+    harness.submit(operation);
+    if (i % 1000 === 0) {
+      harness.iterate();
+    }
+  }
+  const answers = [harness.submit(watch("eventual", null)), harness.read({ level: "eventual" })];
+  harness.iterate();
+  expect(answers.flatMap(kindsOf)).toEqual(["resource_exhausted", "read"]);
+});
+
+test("watch: one that has ended does not read again", () => {
+  const harness = new RouterHarness();
+  harness.submit(watch("eventual"));
+  harness.iterate();
+  const read = harness.read({ level: "strong" });
+  harness.router.failParked("shutting_down", "stopping");
+  harness.changed(WRITTEN);
+  harness.iterate();
+  expect([harness.snapshots, read]).toEqual([1, []]);
+});
+
+test.for([
+  [
+    "a watch needs no sweep until its slice is overdue",
+    watch("strong"),
+    60_000,
+    FORWARD_QUIET_MS_MAX + LONG_POLL_FORWARD_MS,
+  ],
+  ["or until its deadline", watch("strong"), 3000, 3000],
+  ["a take needs every sweep, since its client may disconnect", TAKE, 60_000, REQUEST_SWEEP_INTERVAL_MS],
+] as const)("forwarded: %s", ([, operation, timeoutMs, wakeInMs]) => {
+  const harness = new RouterHarness();
+  harness.submit({ ...operation, timeoutMs });
+  harness.iterate();
+  expect(harness.router.wakeAtMs(true)).toBe(harness.now + wakeInMs);
+});
+
+test("forwarded: a watch that is returned without a leader is retried at the next sweep", () => {
+  const harness = new RouterHarness();
+  harness.submit(watch("strong"));
+  harness.iterate();
+  const refusal = { kind: "failed", code: "not_leader", message: "", leader: null } as const;
+  harness.router.forwardReturned(harness.lastRequestId, refusal, harness.view, harness.now);
+  expect(harness.router.wakeAtMs(true)).toBe(harness.now + REQUEST_SWEEP_INTERVAL_MS);
+});
+
+test("forwarded: a take outlasts the end of its poll, since the leader may have leased messages to it", () => {
+  const harness = new RouterHarness();
+  const answer = harness.submit(TAKE);
+  harness.passMs(TIMEOUT_MS - 1);
+  harness.iterate();
+  expect(answer).toEqual([]);
+});
+
+test("forwarded: an empty slice is followed by the next at once, and does not count as a redirect", () => {
+  const harness = new RouterHarness();
+  harness.submit(TAKE);
+  for (let i = 0; i <= REDIRECTS_MAX; i++) {
+    harness.router.forwardReturned(harness.lastRequestId, NOTHING_TAKEN, harness.view, harness.now);
+  }
+  expect(harness.forwarded).toHaveLength(REDIRECTS_MAX + 2);
+});
+
+test("take: the leader wakes when a message is due or its queue has changed, until the take has ended", () => {
+  const harness = leadingHarness();
+  const wakeInMs = () => harness.router.takesWakeAtMs(createWallMs(harness.now), harness.now) - harness.now;
+  harness.submit(TAKE);
+  harness.propose(createWallMs(harness.now + 300));
+  expect(wakeInMs()).toBe(300);
+  harness.changed({ queuesChanged: [""] });
+  expect(wakeInMs()).toBe(0);
+  harness.router.failParked("shutting_down", "stopping");
+  expect(wakeInMs()).toBe(Number.POSITIVE_INFINITY);
 });
 
 test("take: waits at the leader until a message is due, then becomes a command", () => {

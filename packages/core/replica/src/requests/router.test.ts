@@ -1,5 +1,5 @@
 import { createEpoch, createLogIndex, createTerm } from "@kvorum/base";
-import type { Consistency, Operation, Outcome } from "@kvorum/kv";
+import type { Consistency, Outcome } from "@kvorum/kv";
 import { expect, test } from "vitest";
 import {
   OPERATIONS_OPEN_MAX,
@@ -7,7 +7,8 @@ import {
   REQUESTS_OPEN_BYTES_MAX,
   SESSION_WAIT_MS_MAX,
 } from "../limits.ts";
-import { elsewhere, here, RouterHarness } from "../testing/router-harness.ts";
+import { commit, elsewhere, here, leadingHarness, RouterHarness, told } from "../testing/router-harness.ts";
+import type { ReadServer } from "./read-server.ts";
 
 const strong: Consistency = { level: "strong" };
 const eventual: Consistency = { level: "eventual" };
@@ -17,28 +18,6 @@ const session = (index: number, epoch = 0): Consistency => ({
   bookmark: { epoch: createEpoch(epoch), index: createLogIndex(index) },
 });
 
-function commit(valueBytes = 1): Operation {
-  const value = { encoding: "bytes", data: new Uint8Array(valueBytes) } as const;
-  const mutations = [{ kind: "set", key: Uint8Array.of(1), value }] as const;
-  return { kind: "commit", timeoutMs: 5000, write: { commitId: null, checks: [], mutations } };
-}
-
-/** The client's outcomes, one word each. */
-function told(outcomes: readonly Outcome[]): readonly string[] {
-  return outcomes.map((outcome) => {
-    if (outcome.kind === "failed") {
-      return outcome.code;
-    }
-    return outcome.kind === "read" ? (outcome.provenance.strong ? "strong" : "local") : outcome.kind;
-  });
-}
-
-function leadingHarness(): RouterHarness {
-  const harness = new RouterHarness();
-  harness.view = { ...harness.view, isLeader: true, leader: here };
-  return harness;
-}
-
 test("reads: all that are due in one iteration are served from one snapshot", () => {
   const harness = leadingHarness();
   const answers = [harness.read(eventual), harness.read(session(10)), harness.read(bounded(50)), harness.read(strong)];
@@ -46,6 +25,18 @@ test("reads: all that are due in one iteration are served from one snapshot", ()
   harness.iterate();
   expect(answers.flatMap(told)).toEqual(["local", "local", "local", "strong"]);
   expect(harness.snapshots).toBe(1);
+});
+
+test("reads: one that exceeds its iteration's budget is served in the next", () => {
+  const harness = new RouterHarness();
+  const answer = harness.read(eventual);
+  const read: ReadServer["read"] = ({ local }, _, defer) => {
+    local.forEach(defer);
+    return [];
+  };
+  harness.router.serveReads({ read } as ReadServer, () => harness.context, harness.view, harness.now);
+  harness.iterate();
+  expect(told(answer)).toEqual(["local"]);
 });
 
 test("session: a replica at the bookmark serves the read, and a lagging one waits for apply first", () => {
@@ -186,6 +177,7 @@ test("fence: without the region lease a leader rejects linearizable operations a
   const answers = [harness.read(strong), harness.submit(commit()), harness.read(eventual), harness.read(session(3))];
   harness.iterate();
   expect(answers.flatMap(told)).toEqual(["region_fenced", "region_fenced", "local", "local"]);
+  expect(answers[0]).toMatchObject([{ message: expect.stringContaining(here) }]);
 });
 
 test("fence: an already confirmed strong read is held, and served when the lease is regained", () => {
@@ -288,9 +280,7 @@ test("forward: hints that form a cycle are followed twice, and the operation the
   const hint: Outcome = { kind: "failed", code: "not_leader", message: "", leader: elsewhere };
   const refuseAll = (): void => {
     for (let i = harness.sent.length - 1; i < Math.min(harness.sent.length, 100); i++) {
-      const message = harness.sent[i]?.message;
-      const requestId = message?.kind === "forward_request" ? message.requestId : Number.NaN;
-      harness.router.forwardReturned(requestId, hint, harness.view, harness.now);
+      harness.router.forwardReturned(harness.lastRequestId, hint, harness.view, harness.now);
       harness.iterate();
     }
   };
