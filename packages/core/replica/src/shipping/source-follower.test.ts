@@ -1,95 +1,6 @@
-import { createEpoch, createInstantMs, createLogIndex, parseDatacenterId } from "@kvorum/base";
 import { expect, test } from "vitest";
-import { PendingRequests } from "../peers/pending-requests.ts";
-import type { PeerMessage, ShippedEntries } from "../ports/peer-transport.ts";
-import { SourceFollower } from "./source-follower.ts";
-import { SourceRanking } from "./source-ranking.ts";
-
-const VOTERS = ["a", "b", "c"].map(parseDatacenterId);
-
-/**
- * Runs a learner through a script, and returns its source and what it sent during the last step. A pull of a known subscription is a
- * retry. The learner's log ends at 10, and `a` leads.
- */
-function runScript(script: string) {
-  const relays = script.includes("relay") ? [parseDatacenterId("relay")] : [];
-  const ids = new Map<string, number>();
-  let [nowMs, receivedIndex, leader, sent] = [0, 10, "a", new Set<string>()];
-  const now = () => createInstantMs(nowMs);
-  const send = (to: string, message: PeerMessage) => {
-    if (message.kind === "ship_pull") {
-      sent.add(`${ids.get(to) === message.subscription ? "retry" : "pull"} ${to}`);
-      ids.set(to, message.subscription);
-    } else if (message.kind === "ship_stop") {
-      sent.add(`stop ${to}`);
-    }
-  };
-  const follower = new SourceFollower({
-    transport: { send },
-    observer: { event: () => undefined },
-    sources: (known) => {
-      const byPreference = [...new Set([...relays, ...(known === null ? [] : [known]), ...VOTERS])];
-      return { byPreference, voters: VOTERS, relays, siblings: relays, laterSiblings: [] };
-    },
-    ranking: new SourceRanking(),
-    pendingRequests: new PendingRequests(now()),
-    position: () => {
-      const [index, epoch] = [createLogIndex(receivedIndex), createEpoch(0)];
-      return { receivedIndex: index, durableIndex: index, receivedEpoch: epoch, epoch };
-    },
-    onRequestSent: () => undefined,
-    now: now(),
-  });
-  let cutOffAtMs = Number.POSITIVE_INFINITY;
-  const tick = () =>
-    follower.tick({
-      now: now(),
-      leader: leader === "none" ? null : parseDatacenterId(leader),
-      asOfMs: createInstantMs(Math.min(nowMs, cutOffAtMs)),
-    });
-  tick();
-  for (const step of script.split("; ")) {
-    const [verb, word = "", number] = step.split(" ");
-    const subscription = ids.get(word) ?? -1;
-    sent = new Set();
-    if (verb === "run") {
-      for (const endMs = nowMs + Number(word); nowMs < endMs; tick()) {
-        nowMs += 100;
-      }
-    } else if (verb === "pause") {
-      nowMs += Number(word);
-    } else if (verb === "leader") {
-      leader = word;
-    } else if (verb === "cut-off") {
-      // The log is no longer proven complete.
-      cutOffAtMs = nowMs;
-    } else if (verb === "refuse") {
-      follower.refused(
-        { kind: "ship_refused", subscription, reason: number === "busy" ? "overloaded" : "not_a_source" },
-        now(),
-      );
-    } else if (verb === "offer") {
-      const offer = { subscription, manifest: { base: { index: Number(number) } } };
-      if (!follower.declinesOffer(offer as Parameters<SourceFollower["declinesOffer"]>[0])) {
-        sent.add(follower.wantsSnapshotFrom(parseDatacenterId(word), now()) ? `fetch ${word}` : `decline ${word}`);
-        follower.stop();
-      }
-    } else {
-      // "announce a 20" is a heartbeat with that commit index, and "deliver a 20" also has the next entry.
-      const entries = verb === "deliver" ? [{ index: receivedIndex + 1 }] : [];
-      const message = {
-        subscription,
-        entries,
-        commitIndex: Number(number),
-        nextIndex: receivedIndex + 1 + entries.length,
-      };
-      receivedIndex += follower.accepts(parseDatacenterId(word), message as unknown as ShippedEntries, now())
-        ? entries.length
-        : 0;
-    }
-  }
-  return { source: follower.source, sent: [...sent].join(", ") };
-}
+import { SHIP_CREDIT_BYTES, TRANSFER_WINDOW_BYTES_MAX } from "../limits.ts";
+import { runFollowerScript } from "../testing/follower-script.ts";
 
 /** `a` has delivered the entries 11 to 13 over three seconds. */
 const BACKLOG = "deliver a 20; run 1500; deliver a 20; run 1500; deliver a 20";
@@ -187,5 +98,245 @@ test.for([
     "retry relay",
   ],
 ] as const)("SourceFollower: %s", ([, script, source, sent]) => {
-  expect(runScript(script)).toEqual({ source, sent });
+  expect(runFollowerScript(script)).toMatchObject({ source, sent });
+});
+
+/** The step runs every half second, for this long. */
+const during = (durationMs: number, step: string) =>
+  Array(durationMs / 500)
+    .fill(`run 500; ${step}`)
+    .join("; ");
+
+/** The new leader `b` is on trial. */
+const TRYING_B = "announce a 10; leader b; run 100";
+const NO_VOTER = "refuse a; run 100; refuse b; run 100; refuse c; run 100";
+/** The learner has declined the snapshot of `a`, after its relay had failed. */
+const DECLINED = "refuse relay; run 100; offer a 50";
+const IDLE = "idle yes; announce a 10; run 100";
+
+test.for([
+  ["a stop ends the active one and the trial", `${TRYING_B}; stop`, { source: null, sent: "stop a, stop b", open: "" }],
+  ["a refused one accepts nothing more", "refuse a", { open: "", firstVoter: "b" }],
+  ["a refusal of an earlier one is ignored", "gap; refuse old-a", { source: "a", open: "a" }],
+  ["a second refusal is ignored", "refuse a; refuse a", { source: null, events: [] }],
+  ["a gap replaces the active one", `${TRYING_B}; gap`, { source: "a", sent: "pull a", open: "a, b" }],
+  ["a gap without a source changes nothing", "refuse a; gap", { source: null, sent: "" }],
+  ["none begins without an eligible source", "refuse a; bind none; run 100", { sent: "", events: [] }],
+  ["a part of a message keeps it alive", "announce a 10; run 900; part a; run 900", { source: "a" }],
+  ["a part from another source does not", "announce a 10; run 900; part b; run 900", { source: "b" }],
+  ["entries of an earlier one keep it alive", "gap; run 2900; deliver old-a 20; run 2900", { source: "a" }],
+  ["those entries are not taken", "gap; deliver old-a 20; gap", { messages: [{ fromIndex: 11 }] }],
+  ["a heartbeat of an earlier one does not count", "gap; run 2900; announce old-a 20; run 200", { source: "b" }],
+  [
+    "entries of an earlier source do not count",
+    "refuse a; run 100; announce b 10; deliver a 20; run 1100",
+    { source: "c" },
+  ],
+  ["late entries do not restore a source", "refuse a; deliver a 20", { source: null }],
+  ["a response clears its source's failure", `${TRYING_A}; announce a 10`, { source: "a", firstVoter: "a" }],
+  ["a voter may prove no age for 5 s", `cut-off; ${during(5000, "announce a 10")}`, { source: "a" }],
+  ["a relay may prove no age for only 2 s", `cut-off; ${during(2500, "announce relay 10")}`, { source: "a" }],
+  ["a source that delivers needs no proof", `cut-off; ${during(6000, "deliver a 10")}`, { source: "a" }],
+  [
+    "the source after a stalled transfer gets longer",
+    "announce a 20; run 3100; announce b 20; run 4000",
+    { source: "b" },
+  ],
+  ["the source after a silent one does not", "announce a 10; run 1100; announce b 20; run 3100", { source: "c" }],
+] as const)("SourceFollower, subscriptions: %s", ([, script, expected]) => {
+  expect(runFollowerScript(script)).toMatchObject(expected);
+});
+
+/** The trial of `b` has timed out behind a backlog from `a`. */
+const TIMED_OUT = `${during(3500, "deliver a 99")}; leader b; ${during(3500, "deliver a 99")}`;
+
+test.for([
+  ["one that is not answered lasts 3 s", `${TRYING_B}; ${during(3000, "announce a 10")}`, { open: "a, b" }],
+  ["one that is not answered then fails", `${TRYING_B}; ${during(3500, "announce a 10")}`, { open: "a" }],
+  [
+    "one that is behind fails, and is not retried at once",
+    `${TRYING_B}; announce b 9; run 500`,
+    { open: "a", sent: "" },
+  ],
+  [
+    "one that is queued behind a slow backlog lasts longer",
+    `${BACKLOG}; leader b; run 2000; deliver a 20; run 2000`,
+    { open: "a, b" },
+  ],
+  [
+    "one of a relay is not queued, so the next begins after 3 s",
+    "refuse relay; run 100; deliver a 20; run 2000; deliver a 20; run 1500",
+    { sent: expect.stringContaining("pull relay") },
+  ],
+  [
+    "one that timed out is retried after the backoff",
+    `${TIMED_OUT}; ${during(3000, "deliver a 99")}`,
+    { open: "a, b" },
+  ],
+  ["the second times out as soon as the first", `${TIMED_OUT}; ${during(6500, "deliver a 99")}`, { open: "a" }],
+  [
+    "the second lasts longer if the first was answered late",
+    `${TIMED_OUT}; announce b 99; ${during(6500, "deliver a 99")}`,
+    { open: "a, b" },
+  ],
+  ["it may succeed after the source has failed", `${TRYING_B}; refuse a; announce b 10`, { source: "b", sent: "" }],
+  [
+    "it continues beside the next source",
+    `${TRYING_B}; refuse a; hint far; run 100`,
+    { source: "far", open: "b, far" },
+  ],
+  [
+    "it may replace the next source",
+    `${TRYING_B}; refuse a; hint far; run 100; announce b 10`,
+    { source: "b", sent: "stop far" },
+  ],
+  ["another may follow its failure", `${TRYING_B}; refuse b; leader c; run 100`, { open: "a, c" }],
+  ["one of a voter ends when a backlog begins", `${TRYING_B}; deliver a 20; run 100`, { sent: "retry b, stop b" }],
+  ["an ended one is not stopped again", `${TRYING_B}; deliver a 20; run 100; run 100`, { sent: "" }],
+  ["no better follower is tried during a backlog", `${LEADERLESS}; ${during(4000, "deliver c 99")}`, { open: "c" }],
+  ["one whose source is no longer preferred continues", `${TRYING_B}; bind a; run 100`, { open: "a, b" }],
+  [
+    "the leader is tried 3 s into a backlog",
+    `leader b; deliver a 20; ${during(3000, "deliver a 20")}`,
+    { open: "a, b" },
+  ],
+  ["a backlog does not keep a source that is not eligible", "deliver a 20; bind c; run 100", { sent: "pull c" }],
+  [
+    "a backlog does not keep a learner of another region",
+    `${NO_VOTER}; deliver far 20; leader b; run 100`,
+    { sent: "pull b" },
+  ],
+  [
+    "a backlog does not keep a sibling that announced an epoch",
+    "hint later; run 100; deliver later 20; hint c; run 100",
+    { sent: "pull c" },
+  ],
+  ["a later sibling is left for a new leader", `${NO_VOTER}; announce later 10; leader b; run 100`, { sent: "pull b" }],
+  [
+    "a later sibling is kept during a backlog",
+    `${NO_VOTER}; leader b; deliver later 20; ${during(3500, "deliver later 20")}`,
+    { open: "later" },
+  ],
+  [
+    "a failed relay is not tried early without a backlog",
+    "refuse relay; run 100; announce a 10; run 100",
+    { sent: "" },
+  ],
+  ["a failed voter is not tried early during a backlog", `${NO_VOTER}; deliver far 20; run 100`, { sent: "" }],
+  ["a learner that is cut off tries no worse source", `cut-off; ${during(3000, "announce a 10")}`, { open: "a" }],
+  ["an age of 2 s does not count as cut off", `cut-off; refuse a; ${during(2000, "announce b 10")}`, { open: "b" }],
+  ["an early one succeeds with one more entry", `${TRYING_A_EARLY}; announce a 11`, { source: "a" }],
+] as const)("SourceFollower, trials: %s", ([, script, expected]) => {
+  expect(runFollowerScript(script)).toMatchObject(expected);
+});
+
+test.for([
+  ["fetches from its relay", "offer relay 50", "fetch relay, stop relay"],
+  ["fetches from a trial, without a backlog", `${TRYING_B}; offer b 50`, "fetch b, stop a, stop b"],
+  ["fetches from its source during a trial", `${BACKLOG}; leader b; run 100; offer a 50`, "fetch a, stop a, stop b"],
+  [
+    "prefers its relay's to a backlog",
+    "refuse relay; run 100; deliver a 20; run 100; offer relay 50",
+    "fetch relay, stop a, stop relay",
+  ],
+  ["declines a remote one for 4 s", `${DECLINED}; pause 3999; offer a 50`, "decline a"],
+  ["then fetches it", `${DECLINED}; pause 2000; offer a 50; pause 2000; offer a 50`, "fetch a"],
+  [
+    "waits longer for a busy relay",
+    `${DECLINED}; run 2000; refuse relay busy; pause 3999; offer a 50`,
+    "decline a, stop relay",
+  ],
+  [
+    "fetches it 4 s after the relay was last busy",
+    `${DECLINED}; run 2000; refuse relay busy; pause 4000; offer a 50`,
+    "fetch a, stop relay",
+  ],
+  ["meanwhile pulls only from its relay", `${DECLINED}; run 100; refuse relay; run 100`, "pull relay"],
+  ["pulls from a voter when the wait is over", `${DECLINED}; run 100; refuse relay; pause 3900; tick`, "pull a"],
+  [
+    "stops waiting once the relay has delivered",
+    `${DECLINED}; run 100; deliver relay 20; refuse relay; run 100`,
+    "pull a",
+  ],
+  ["keeps waiting after a heartbeat", `${DECLINED}; run 100; announce relay 20; refuse relay; run 100`, "pull relay"],
+  ["keeps waiting after a duplicate", `${DECLINED}; run 100; duplicate relay 20; refuse relay; run 100`, "pull relay"],
+  ["stops waiting if it has no relay any more", `${DECLINED}; bind c; run 100`, "pull c"],
+  ["does not wait for a busy voter", `${DECLINED}; pause 4000; tick; refuse a busy; run 100`, "pull b"],
+  ["does not wait for a busy relay, if it needs no snapshot", "refuse relay busy; run 100", "pull a"],
+  [
+    "does not ask a leader that has compacted the next entry",
+    `${BACKLOG}; leader b; run 100; offer b 15; deliver a 20; run 100`,
+    "",
+  ],
+] as const)("SourceFollower, snapshots: %s", ([, script, sent]) => {
+  expect(runFollowerScript(script).sent).toBe(sent);
+});
+
+test.for([
+  ["a keep-alive is sent every 100 ms", "announce a 10; run 100", "a 0", 100],
+  ["a keep-alive is not sent earlier", "pause 60; announce a 10; tick", "", 40],
+  ["a voter is told of a flush at once", "announce a 10; flush 500", "a 500", 100],
+  ["a voter is told at most every 10 ms", "run 100; pause 4; flush 500", "", 6],
+  ["a postponed credit does not move the keep-alive", "run 100; pause 4; flush 500; pause 6; tick", "a 500", 90],
+  ["a relay is not told at once", "announce relay 10; flush 500", "", 100],
+  [
+    "a relay is told at once if its window needs the credit",
+    `announce relay 10; flush ${SHIP_CREDIT_BYTES}`,
+    "relay 32768",
+    100,
+  ],
+  ["another voter is told the durable index", "announce a 10; report b", "b 0 idle", 100],
+  ["the source needs no such report", "announce a 10; report a", "", 100],
+  ["a learner leaves that report to its relay", "announce relay 10; report b", "", 100],
+  ["a learner without a source sends no report", "refuse a; report b", "", 100],
+  ["an idle learner asks for the idle rate, and sleeps", IDLE, "a 0 idle", 600],
+  ["it keeps sleeping while it stays idle", `${IDLE}; idle yes`, "", 600],
+  ["its source's heartbeat wakes it", `${IDLE}; pause 400; announce a 10`, "", 0],
+  ["a refusal wakes it", `${IDLE}; pause 400; refuse a`, "", 0],
+  ["the end of the idle state wakes it", `${IDLE}; idle no`, "", 0],
+  ["a learner that was not idle keeps its timer", "run 100; idle no", "", 100],
+  ["a flush ends the idle rate", `${IDLE}; pause 50; flush 500`, "a 500", 550],
+  ["a late heartbeat prevents the idle rate", "idle yes; announce a 10; pause 101; tick", "a 0", 100],
+  ["a trial prevents the idle rate", `idle yes; ${TRYING_B}`, "a 0", 100],
+  ["an old proof of age prevents the idle rate", "idle yes; cut-off; pause 1301; announce a 10; tick", "a 0", 100],
+  [
+    "a proven age of 1.3 s allows the idle rate",
+    "idle yes; pause 50; cut-off; pause 1300; announce a 10; tick",
+    "a 0 idle",
+    600,
+  ],
+] as const)("SourceFollower, credits: %s", ([, script, credits, wakeInMs]) => {
+  expect(runFollowerScript(script)).toMatchObject({ credits, wakeInMs });
+});
+
+const lost = (silentMs: number, isCutOff: boolean) => ({ name: "ship_source_lost", source: "a", silentMs, isCutOff });
+const FOLLOWS_B = { name: "ship_source", source: "b" };
+const LOST_A = "run 100; announce a 10; run 1100";
+
+test.for([
+  ["a silent source", LOST_A, { events: [lost(1100, false), FOLLOWS_B], hasLostSource: true }],
+  [
+    "a source that is cut off",
+    `cut-off; ${during(5000, "announce a 10")}; run 100`,
+    { events: [lost(100, true), FOLLOWS_B] },
+  ],
+  [
+    "a refusal",
+    "refuse a busy",
+    { events: [{ name: "ship_refused", source: "a", reason: "overloaded" }], hasLostSource: false },
+  ],
+  ["a successful trial", `${TRYING_B}; announce b 10`, { events: [FOLLOWS_B] }],
+  ["a backlog, which is no loss", "announce a 20", { hasLostSource: false }],
+  ["a loss until the next source delivers", `${LOST_A}; announce b 20`, { hasLostSource: true }],
+  ["no loss once it does", `${LOST_A}; deliver b 20`, { hasLostSource: false }],
+  ["no loss if it has nothing to deliver", `${LOST_A}; announce b 10`, { hasLostSource: false }],
+  ["that it follows a later sibling", `${NO_VOTER}; announce later 10`, { followsLaterSibling: true }],
+  ["that its relay is no later sibling", "announce relay 10", { followsLaterSibling: false }],
+] as const)("SourceFollower reports %s", ([, script, expected]) => {
+  expect(runFollowerScript(script)).toMatchObject(expected);
+});
+
+test("SourceFollower: a pull continues the log, and its timestamp is recorded for a proof of age", () => {
+  const pull = { fromIndex: 12, lastEpoch: 1, epoch: 2, windowBytes: TRANSFER_WINDOW_BYTES_MAX, askedAtMs: 70 };
+  expect(runFollowerScript("deliver a 20; pause 70; gap")).toMatchObject({ messages: [pull], askedAtMs: [70] });
 });
