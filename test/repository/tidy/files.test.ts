@@ -48,7 +48,7 @@ test("files: each says in its first line what it is", () => {
 test("files: names are kebab-case", () => {
   const odd = sources.filter(
     ({ path }) =>
-      !/^[a-z0-9-]+(?:\.(?:property|bench|worker|d))?(?:(?:\.slow|\.heavy)?\.test)?\.(?:tsx?|mjs)$/.test(
+      !/^[a-z0-9-]+(?:\.(?:property|bench|worker|config|d))?(?:(?:\.slow|\.heavy)?\.test)?\.(?:tsx?|mjs)$/.test(
         path.split("/").at(-1) ?? "",
       ),
   );
