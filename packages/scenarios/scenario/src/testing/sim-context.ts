@@ -1,8 +1,11 @@
 // A workload context on a simulated cluster: production replicas on virtual time, a recorder with one phase, and a hook
 // to inject client faults.
-import { createPrng, parseRegion, type Region } from "@kvorum/base";
+import { createPrng, mustExist, parseRegion, type Region } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
-import { createCluster, type EmulatedCluster } from "@kvorum/sim-cluster";
+import { FaultCalls } from "@kvorum/cluster/portable";
+import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
+import { createSimCluster, type SimCluster } from "@kvorum/sim-cluster";
+import { findPreset } from "@kvorum/wan";
 import { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import { RunRecorder } from "../recording/run-recorder.ts";
 import type { PlacedPhase } from "../run-plan.ts";
@@ -19,7 +22,8 @@ export interface SimOptions {
 }
 
 export interface SimRun extends AsyncDisposable {
-  readonly cluster: EmulatedCluster;
+  readonly cluster: SimCluster;
+  readonly faults: FaultCalls<void>;
   readonly context: WorkloadContext;
   readonly recorder: RunRecorder;
   readonly writes: AcknowledgedWrites;
@@ -30,43 +34,41 @@ export interface SimRun extends AsyncDisposable {
   countOf(region: string, kind: keyof RunRecorder["regions"][number]["latency"]): number;
 }
 
+class SimFaults extends FaultCalls<void> {}
+
 /** One workload, named after its kind. */
 export async function startSim({ workload, durationMs = 3_000, seed = 1, disturb }: SimOptions): Promise<SimRun> {
-  const cluster = await createCluster("deploy", { seed });
+  const cluster = await createSimCluster({ topology: mustExist(findPreset("deploy"), "the preset deploy"), seed });
+  const faults = new SimFaults(cluster, (start) => void start());
   const phases = [placedPhase({ durationMs })];
   const recorder = new RunRecorder({ phases, bucketMs: 1_000 });
   const writes = new AcknowledgedWrites();
   const signal = new AbortController().signal;
   const context: WorkloadContext = {
-    clock: {
-      nowMs: () => cluster.nowMs,
-      wallMs: () => cluster.nowMs,
-      sleepUntil: (atMs, aborted) => cluster.sleepUntil(atMs, aborted),
-    },
+    clock: cluster.clock,
     recorder,
     writes,
     random: createPrng(seed, "test"),
     primaryRegion: cluster.topology.primaryRegion,
     signal,
-    openClient: ({ region, bookmark, database }) => {
-      const client = cluster.client(region, { database });
-      const session = bookmark === undefined ? client : client.session({ bookmark, consistency: "strong" });
-      return Promise.resolve(disturb?.(session, region) ?? session);
+    openClient: async (request) => {
+      const client = await cluster.openClient({ ...request, timeoutMs: TIMEOUT_MS_DEFAULT });
+      return disturb?.(client, request.region) ?? client;
     },
   };
   const parsed = parseWorkload(workload);
   const driver = WORKLOAD_KINDS[parsed.kind].createDriver(parsed, parsed.kind, context);
   const play = async (meanwhile?: () => Promise<void>): Promise<void> => {
     await driver.prepare();
-    recorder.begin(cluster.nowMs);
+    recorder.begin(cluster.clock.nowMs());
     await Promise.all([executeSteps(driver, phases, context), meanwhile?.()]);
-    await cluster.caughtUp();
+    await cluster.until(() => cluster.isCaughtUp);
     await driver.finish(() => false);
   };
   const countOf: SimRun["countOf"] = (region, kind) =>
     recorder.regions.find((row) => row.region === parseRegion(region))?.latency[kind].count ?? 0;
   const close = (): Promise<void> => cluster.close();
-  return { cluster, context, recorder, writes, driver, play, countOf, [Symbol.asyncDispose]: close };
+  return { cluster, faults, context, recorder, writes, driver, play, countOf, [Symbol.asyncDispose]: close };
 }
 
 export function parseWorkload(workload: Record<string, unknown>): Workload {

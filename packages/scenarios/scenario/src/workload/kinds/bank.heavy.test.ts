@@ -1,3 +1,4 @@
+import { findLeader } from "@kvorum/replica";
 import { expect, test } from "vitest";
 import { startSim, withMethods } from "../../testing/sim-context.ts";
 
@@ -18,11 +19,11 @@ test("bank: transfers succeed, and every snapshot of a distant replica has the r
 test("bank: it adds up after the leader was killed in the middle of transfers", async () => {
   await using sim = await startSim({ workload: { ...BANK, ratePerSecond: 10, snapshotConsistency: "strong" } });
   await sim.play(async () => {
-    await sim.cluster.advance(1_000);
-    const leader = sim.cluster.leader ?? "";
-    await sim.cluster.kill(leader);
-    await sim.cluster.advance(2_000);
-    await sim.cluster.restart(leader);
+    await sim.cluster.time.advance(1_000);
+    const leader = findLeader(sim.cluster.statuses)?.datacenter ?? "";
+    await sim.faults.kill(leader);
+    await sim.cluster.time.advance(2_000);
+    await sim.faults.restart(leader);
   });
   expect(sim.driver.checks).toMatchObject([{ ok: true }]);
 });

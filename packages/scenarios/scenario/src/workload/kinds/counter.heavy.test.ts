@@ -16,7 +16,8 @@ test.each(["sum", "read-modify-write"])("counter: increments by %s are applied e
 
 test("counter: what counters held before the run is not counted", async () => {
   await using sim = await startSim({ workload: COUNTER });
-  await sim.cluster.client("us-east4").atomic().sum(["counter", 1], 1_000n).commit();
+  const other = await sim.context.openClient({ name: "other", region: sim.context.primaryRegion });
+  await other.atomic().sum(["counter", 1], 1_000n).commit();
   await sim.play();
   expect(sim.driver.checks).toMatchObject([{ ok: true }]);
 });
@@ -24,14 +25,14 @@ test("counter: what counters held before the run is not counted", async () => {
 test("counter: an increment whose response was lost may or may not be applied", async () => {
   await using sim = await startSim({ workload: COUNTER });
   await sim.play(async () => {
-    await sim.cluster.advance(1_000);
-    sim.cluster.isolate("us-east4");
-    sim.cluster.partition("us-east4-a", "us-east4-b");
-    sim.cluster.partition("us-east4-a", "us-east4-c");
-    sim.cluster.partition("us-east4-b", "us-east4-c");
-    await sim.cluster.advance(8_000);
-    sim.cluster.heal();
-    await sim.cluster.advance(8_000);
+    await sim.cluster.time.advance(1_000);
+    sim.faults.isolate("us-east4");
+    sim.faults.partition("us-east4-a", "us-east4-b");
+    sim.faults.partition("us-east4-a", "us-east4-c");
+    sim.faults.partition("us-east4-b", "us-east4-c");
+    await sim.cluster.time.advance(8_000);
+    sim.faults.heal();
+    await sim.cluster.time.advance(8_000);
   });
   expect(sim.driver.counts.unknown).toBeGreaterThan(0);
   expect(sim.driver.checks).toMatchObject([{ ok: true }]);
@@ -87,7 +88,7 @@ test("counter: the check does not pass if the final read fails", async () => {
       }),
   });
   await sim.play(async () => {
-    await sim.cluster.advance(1_000);
+    await sim.cluster.time.advance(1_000);
     isOver = true;
   });
   expect(sim.driver.counts).not.toHaveProperty("drift");

@@ -99,7 +99,7 @@ test.each([
   for (const [name, percent] of Object.entries(shares)) {
     expect(Math.abs((sim.driver.counts[name] ?? 0) - (total * percent) / 100)).toBeLessThan(6 * Math.sqrt(total / 4));
   }
-  const client = sim.cluster.client("us-east4");
+  const client = await sim.context.openClient({ name: "other", region: sim.context.primaryRegion });
   for (let key = 0; key < 50; key++) {
     const { versionstamp } = await client.get(["scenario", key]);
     missing.push(...(versionstamp === null ? [key] : []));
@@ -134,9 +134,9 @@ test("kv: a failed operation is recorded for its region", async () => {
     durationMs: 1_000,
   });
   await sim.play(async () => {
-    sim.cluster.isolate("us-east4");
-    await sim.cluster.advance(10_000);
-    sim.cluster.heal();
+    sim.faults.isolate("us-east4");
+    await sim.cluster.time.advance(10_000);
+    sim.faults.heal();
   });
   const [row] = sim.recorder.regions;
   expect(row?.failed).toBeGreaterThan(0);

@@ -36,7 +36,8 @@ test("queue: a delivery before its acknowledgement has zero latency", async () =
 
 test("queue: messages of an earlier run in the same database are not counted", async () => {
   await using sim = await startSim({ workload: QUEUE });
-  await sim.cluster.client("us-east4", { database: "queue" }).enqueue({ run: "earlier", message: 0 });
+  const other = await sim.context.openClient({ name: "other", region: sim.context.primaryRegion, database: "queue" });
+  await other.enqueue({ run: "earlier", message: 0 });
   await sim.play();
   expect(sim.driver.counts.duplicates).toBe(0);
   expect(sim.driver.counts.delivered).toBe(sim.driver.counts.enqueued);

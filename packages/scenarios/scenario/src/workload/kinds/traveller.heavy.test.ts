@@ -12,8 +12,10 @@ const TRAVELLER = {
 /** The last region of the itinerary receives no new entries. */
 function withoutShipping({ cluster }: SimRun): () => Promise<void> {
   return () => {
-    cluster.pauseShipping("asia-southeast1");
-    return cluster.advance(3_000).then(() => cluster.resumeShipping("asia-southeast1"));
+    cluster.network.pauseShipping(cluster.regionNamed("asia-southeast1"));
+    return cluster.time
+      .advance(3_000)
+      .then(() => cluster.network.resumeShipping(cluster.regionNamed("asia-southeast1")));
   };
 }
 
@@ -57,8 +59,8 @@ test("traveller: session guarantees hold while the primary region moves", async 
     durationMs: 6_000,
   });
   await sim.play(async () => {
-    await sim.cluster.advance(1_500);
-    await sim.cluster.failover("europe-west3");
+    await sim.cluster.time.advance(1_500);
+    await sim.cluster.failOver({ to: sim.cluster.regionNamed("europe-west3") });
   });
   expect(sim.driver.checks).toMatchObject([{ ok: true }, { ok: true }]);
 });
@@ -66,9 +68,9 @@ test("traveller: session guarantees hold while the primary region moves", async 
 test("traveller: a failed connection counts as a failure in that region, and the traveller continues", async () => {
   await using sim = await startSim({ workload: { ...TRAVELLER, clients: 1 } });
   await sim.play(async () => {
-    sim.cluster.isolate("europe-west3");
-    await sim.cluster.advance(2_000);
-    sim.cluster.heal();
+    sim.faults.isolate("europe-west3");
+    await sim.cluster.time.advance(2_000);
+    sim.faults.heal();
   });
   expect(sim.driver.checks).toMatchObject([{ ok: true }, { ok: true }]);
   expect(sim.countOf("asia-southeast1", "write")).toBeGreaterThan(0);

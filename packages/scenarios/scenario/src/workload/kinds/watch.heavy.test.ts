@@ -45,10 +45,10 @@ test.for(["strong", "eventual"] as const)(
     await using sim = await startSim({ workload: { ...WATCH, consistency } });
     let noticed = 0;
     await sim.play(async () => {
-      sim.cluster.pauseShipping("asia-southeast1");
-      await sim.cluster.advance(2_500);
+      sim.cluster.network.pauseShipping(sim.cluster.regionNamed("asia-southeast1"));
+      await sim.cluster.time.advance(2_500);
       noticed = sim.countOf("asia-southeast1", "watch");
-      sim.cluster.resumeShipping("asia-southeast1");
+      sim.cluster.network.resumeShipping(sim.cluster.regionNamed("asia-southeast1"));
     });
     expect(noticed > 0).toBe(consistency === "strong");
     expect(sim.driver.checks).toMatchObject([{ ok: true }, { ok: true }]);
