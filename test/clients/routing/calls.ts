@@ -1,7 +1,7 @@
 // The calls of a routing test case, made by one client. Each checks the value that it gets.
 import { assert } from "@kvorum/base";
 import type { Kv } from "@kvorum/sdk";
-import type { EmulatedCluster } from "@kvorum/sim-cluster";
+import type { EmulatedCluster } from "@kvorum/testing";
 import { regionOf } from "./oracle.ts";
 import type { CallKind } from "./routing-case.ts";
 

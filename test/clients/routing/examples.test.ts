@@ -1,5 +1,5 @@
 // Routing that the seeded runs leave open: what a replica without a path to the leader still serves, and unusual timeouts.
-import { createCluster } from "@kvorum/sim-cluster";
+import { createCluster } from "@kvorum/testing";
 import { expect, test } from "vitest";
 
 const FRANKFURT = "europe-west3";

@@ -4,7 +4,7 @@
 // the last two rounds. The first call after a pause may take one connection set-up more. Retransmissions can delay any call,
 // so with packet loss one of the slow calls may be in the last rounds.
 import { KvorumError } from "@kvorum/base";
-import { createCluster, type EmulatedCluster } from "@kvorum/sim-cluster";
+import { createCluster, type EmulatedCluster } from "@kvorum/testing";
 import { type Call, openCall } from "./calls.ts";
 import { type Expectation, Oracle, regionOf } from "./oracle.ts";
 import {

@@ -1,5 +1,5 @@
 // A fault of a link ends when it is healed: nothing that it still holds in flight delays what is sent afterwards.
-import { createCluster } from "@kvorum/sim-cluster";
+import { createCluster } from "@kvorum/testing";
 import { expect, test } from "vitest";
 
 const EVENTUAL = { consistency: "eventual" } as const;

@@ -1,5 +1,5 @@
 // The age that replicas report: never below the true staleness, and close to it on a healthy cluster.
-import { createCluster } from "@kvorum/sim-cluster";
+import { createCluster } from "@kvorum/testing";
 import { expect, test } from "vitest";
 
 const EVENTUAL = { consistency: "eventual" } as const;

@@ -3,7 +3,7 @@ import { bytesToHex, createInstantMs, createWallMs, mustExist, parseDatacenterId
 import { ReadAudit, type VerdictObserver } from "@kvorum/measurements";
 import { SILENT_OBSERVER } from "@kvorum/replica";
 import type { Kv } from "@kvorum/sdk";
-import { createCluster, type EmulatedCluster } from "@kvorum/sim-cluster";
+import { createCluster, type EmulatedCluster } from "@kvorum/testing";
 import { expect, test } from "vitest";
 
 const EVENTUAL = { consistency: "eventual" } as const;

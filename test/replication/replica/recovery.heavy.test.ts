@@ -1,5 +1,5 @@
 // After a fault, a replica receives at its link's rate and serves what it has, but never an earlier state than it has shown.
-import { createCluster } from "@kvorum/sim-cluster";
+import { createCluster } from "@kvorum/testing";
 import { expect, test } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../../support/replica-cluster.ts";
 

@@ -1,6 +1,3 @@
-export type { LinkDirection } from "@kvorum/cluster/portable";
-export { type CreateClusterOptions, createCluster } from "./emulated/create-cluster.ts";
-export type { ClientOptions, EmulatedCluster } from "./emulated/emulated-cluster.ts";
 export type { ClusterListener, SimMessage, TrafficObserver } from "./simulated/cluster-listener.ts";
 export type { ClockSettings } from "./simulated/datacenter-clock.ts";
 export type { DatacenterStatus, ObservedDatacenter } from "./simulated/datacenter-status.ts";

@@ -1,7 +1,7 @@
 // Runs a drawn program on kvorum/testing, and records all that it sees.
 import { KvorumError } from "@kvorum/base";
 import type { Kv } from "@kvorum/sdk";
-import { type CreateClusterOptions, createCluster, type EmulatedCluster } from "@kvorum/sim-cluster";
+import { type CreateClusterOptions, createCluster, type EmulatedCluster } from "@kvorum/testing";
 import { type Fault, MINUTE_MS, PRIMARY, type Program, type Step } from "./draw-program.ts";
 
 const TIMEOUT_CODES = ["deadline_exceeded", "no_leader", "unreachable", "region_fenced"];

@@ -23,7 +23,7 @@ await serveFeatures(prepare);
 
 async function loadApi(name: KvApi): Promise<() => Promise<Store>> {
   if (name === "simulated") {
-    const { createCluster } = await import("@kvorum/sim-cluster");
+    const { createCluster } = await import("@kvorum/testing");
     return async () => {
       const cluster = await createCluster(target);
       return { kv: cluster.client("us-east4"), close: () => cluster[Symbol.asyncDispose]() };

@@ -1,7 +1,7 @@
 // The KV calls of a test cluster's clients, which its close fails. The last tick of an interval has no caller that would catch the
 // error, so it is not reported as an unhandled rejection.
 import { BadResource } from "@kvorum/sdk";
-import type { SimClientOptions } from "../simulated/sim-client.ts";
+import type { SimClientOptions } from "@kvorum/sim-cluster/internals";
 import { expectRefusalsAfter, expectRejection } from "../test-clock/expected-rejections.ts";
 
 type Interceptor = NonNullable<SimClientOptions["intercept"]>;

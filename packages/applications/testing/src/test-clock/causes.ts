@@ -4,7 +4,7 @@
 // Each hold for a fetch begins a new period. Code that a timer, a call or tracked work resumes keeps the period in which that was started. Any
 // other code was resumed by the outside world, such as a request, and belongs to the latest period. An async context cannot tell them
 // apart: a handler inherits that of the code that started its server.
-import { reactions } from "../simulated/virtual-time.ts";
+import { reactions } from "@kvorum/sim-cluster/internals";
 
 export class Causes {
   #latestPeriod = 0;

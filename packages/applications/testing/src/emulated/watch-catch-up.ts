@@ -2,7 +2,7 @@
 // moment at which a cluster without a delay would have caught up: when every replica has applied, or holds, all committed entries.
 import type { DatacenterId } from "@kvorum/base";
 import { caughtUpIndexOf, findLeader, hasDelayBegun, isApplyPaused, type ReplicaStatus } from "@kvorum/replica";
-import type { SimCluster } from "../simulated/sim-cluster.ts";
+import type { SimCluster } from "@kvorum/sim-cluster";
 
 /** @returns a function to poll: the datacenters that are still waited for, or undefined while no leader knows what is committed */
 export function watchCatchUp(cluster: SimCluster): () => readonly DatacenterId[] | undefined {

@@ -6,7 +6,7 @@ import type { ReplicaObserver } from "@kvorum/replica";
 import { SILENT_OBSERVER } from "@kvorum/replica";
 import type { Kv, KvConsistencyLevel } from "@kvorum/sdk";
 import { expect, test } from "vitest";
-import { createCluster } from "../emulated/create-cluster.ts";
+import { createCluster } from "./create-cluster.ts";
 
 const BOUNDS_MS = [null, 500, 2_000];
 /** Of bounded reads. */

@@ -3,9 +3,8 @@
 
 import { addMs } from "@kvorum/base";
 import { nextIteration } from "@kvorum/runtime";
-import { EVENTS_PER_YIELD_MAX } from "../simulated/limits.ts";
-import type { SimCluster } from "../simulated/sim-cluster.ts";
-import { reactions, type VirtualTime } from "../simulated/virtual-time.ts";
+import type { SimCluster, VirtualTime } from "@kvorum/sim-cluster";
+import { EVENTS_PER_YIELD_MAX, reactions } from "@kvorum/sim-cluster/internals";
 import type { IdleDetector } from "./idle-stretch.ts";
 import type { JumpingClock } from "./jumping-clock.ts";
 import { JUMP } from "./limits.ts";

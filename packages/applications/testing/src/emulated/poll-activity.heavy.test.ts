@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { createCluster } from "../emulated/create-cluster.ts";
-import type { EmulatedCluster } from "../emulated/emulated-cluster.ts";
+import { createCluster } from "./create-cluster.ts";
+import type { EmulatedCluster } from "./emulated-cluster.ts";
 
 /** How much virtual time passes while the application awaits something outside of the cluster. */
 async function driftMs(cluster: EmulatedCluster): Promise<number> {

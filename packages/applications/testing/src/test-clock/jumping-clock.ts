@@ -4,8 +4,8 @@
 // therefore lacks the jumps that it spans, and is converted here.
 import { createInstantMs, createWallMs, type InstantMs, type WallMs } from "@kvorum/base";
 import type { CancelTimer } from "@kvorum/replica";
-import { EventHeap, type ScheduledEvent } from "../timeline/event-heap.ts";
-import type { VirtualClock } from "../timeline/virtual-clock.ts";
+import type { VirtualClock } from "@kvorum/sim-cluster/internals";
+import { EventHeap, type ScheduledEvent } from "@kvorum/sim-cluster/internals";
 import { CLOCK_STEPS_PER_MS, JUMP } from "./limits.ts";
 
 interface Jump {

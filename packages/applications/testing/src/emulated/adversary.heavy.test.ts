@@ -1,11 +1,11 @@
 // What an application observes when the adversary makes eventual reads stale (docs/guides/audit.md).
 import { hexToBytes, KvorumError, mustExist, parseRegion } from "@kvorum/base";
 import { encodeKey, partsOfVersionstamp, singleKeyRange, versionstampFromBytes } from "@kvorum/keyspace";
+import { createSimCluster } from "@kvorum/sim-cluster";
 import { mustFindPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
-import { createCluster } from "../emulated/create-cluster.ts";
-import { EmulatedCluster } from "../emulated/emulated-cluster.ts";
-import { createSimCluster } from "./sim-cluster.ts";
+import { createCluster } from "./create-cluster.ts";
+import { EmulatedCluster } from "./emulated-cluster.ts";
 
 const EVENTUAL = { consistency: "eventual" } as const;
 

@@ -1,7 +1,8 @@
 // A test's `until`. A plain condition is polled. An async one makes calls, during which the clock cannot jump, so it is checked only
 // when its answer may have changed, and at growing intervals for changes that cannot be seen from here.
-import { LOOK_INTERVAL_MS } from "../simulated/limits.ts";
-import type { SimCluster } from "../simulated/sim-cluster.ts";
+
+import type { SimCluster } from "@kvorum/sim-cluster";
+import { LOOK_INTERVAL_MS } from "@kvorum/sim-cluster/internals";
 import { ASYNC_LOOK_SHARE } from "./limits.ts";
 import type { TestTime } from "./test-time.ts";
 

@@ -10,11 +10,9 @@
 //             periods wait for it. Those of later periods may be its server's, and advance the clock (causes.ts).
 import { addMs } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
-import { LOOK_INTERVAL_MS } from "../simulated/limits.ts";
-import type { SimClientOptions } from "../simulated/sim-client.ts";
-import type { SimCluster } from "../simulated/sim-cluster.ts";
-import { Sleepers } from "../simulated/sleepers.ts";
-import type { VirtualTime } from "../simulated/virtual-time.ts";
+import type { SimCluster, VirtualTime } from "@kvorum/sim-cluster";
+import type { SimClientOptions } from "@kvorum/sim-cluster/internals";
+import { LOOK_INTERVAL_MS, Sleepers } from "@kvorum/sim-cluster/internals";
 import { Causes } from "./causes.ts";
 import { IdleJumps } from "./idle-jumps.ts";
 import { IdleDetector } from "./idle-stretch.ts";

@@ -13,8 +13,7 @@ import {
   UNREAD_AFTER_MS,
 } from "@kvorum/replica";
 import { SESSION_IDLE_MS } from "@kvorum/sdk/remote";
-import type { SimCluster } from "../simulated/sim-cluster.ts";
-import type { VirtualTime } from "../simulated/virtual-time.ts";
+import type { SimCluster, VirtualTime } from "@kvorum/sim-cluster";
 import { JUMP } from "./limits.ts";
 
 export interface IdleStretch {

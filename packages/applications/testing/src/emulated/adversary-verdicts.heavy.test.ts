@@ -5,7 +5,7 @@ import { encodeKey, partsOfVersionstamp, versionstampFromBytes } from "@kvorum/k
 import type { ReadVerdict, VerdictObserver } from "@kvorum/measurements";
 import { SILENT_OBSERVER } from "@kvorum/replica";
 import { expect, test } from "vitest";
-import { createCluster } from "../emulated/create-cluster.ts";
+import { createCluster } from "./create-cluster.ts";
 
 const BOUND_MS = 2_000;
 const KEYS = ["a", "b", "c"];

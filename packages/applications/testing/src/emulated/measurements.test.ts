@@ -2,8 +2,8 @@
 import { createInstantMs, mustExist } from "@kvorum/base";
 import { Measurements, rpoExposureOf } from "@kvorum/measurements";
 import { expect, test } from "vitest";
-import { createCluster } from "../emulated/create-cluster.ts";
-import type { EmulatedCluster } from "../emulated/emulated-cluster.ts";
+import { createCluster } from "./create-cluster.ts";
+import type { EmulatedCluster } from "./emulated-cluster.ts";
 
 interface MeasuredCluster extends AsyncDisposable {
   readonly cluster: EmulatedCluster;

@@ -2,10 +2,10 @@
 import { KvorumError } from "@kvorum/base";
 import type { ReplicaObserver } from "@kvorum/replica";
 import { SILENT_OBSERVER } from "@kvorum/replica";
+import type { ObservedDatacenter } from "@kvorum/sim-cluster";
 import { expect, test } from "vitest";
-import { createCluster } from "../emulated/create-cluster.ts";
-import type { EmulatedCluster } from "../emulated/emulated-cluster.ts";
-import type { ObservedDatacenter } from "./datacenter-status.ts";
+import { createCluster } from "./create-cluster.ts";
+import type { EmulatedCluster } from "./emulated-cluster.ts";
 
 async function timeOf(cluster: EmulatedCluster, call: () => Promise<unknown>): Promise<number> {
   const startMs = cluster.nowMs;
