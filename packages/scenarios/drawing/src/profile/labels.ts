@@ -3,15 +3,7 @@
 import { formatCount, formatMs } from "@kvorum/base";
 import type { ProfiledRequest } from "@kvorum/profile";
 import { type Markup, markup } from "../markup.ts";
-import { type ColoredRegion, regionClass } from "../region-color.ts";
-
-export interface RegionColors {
-  readonly colors: readonly ColoredRegion[];
-}
-
-export function RegionLabel({ colors, region }: RegionColors & { readonly region: string }): Markup {
-  return markup`<span class="region-label"><span class="dot ${regionClass(colors, region)}"></span>${region}</span>`;
-}
+import { type RegionColors, RegionLabel } from "../region-label.ts";
 
 /** `db.ts:37 < routes.ts:18`, as the terminal prints it. */
 export function framesText(frames: readonly string[]): string {

@@ -4,7 +4,7 @@ import { formatCount, formatMs } from "@kvorum/base";
 import type { Profile, RouteEstimate, RouteSummary } from "@kvorum/profile";
 import { type Markup, markup } from "../markup.ts";
 import { regionClass } from "../region-color.ts";
-import { type RegionColors, RegionLabel } from "./labels.ts";
+import { type RegionColors, RegionLabel } from "../region-label.ts";
 
 export interface RouteTableOptions extends RegionColors {
   readonly profile: Pick<Profile, "routes" | "estimates" | "regions">;
