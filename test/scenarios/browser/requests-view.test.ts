@@ -1,10 +1,10 @@
 // The Requests view and the page of `kvorum dev --out`, on a real Profiler that is fed requests with known timings.
 import { bytesToHex } from "@kvorum/base";
 import { type RunningConsole, startConsole } from "@kvorum/console/server";
-import { renderProfilePage } from "@kvorum/drawing/profile-page";
 import { encodeKey } from "@kvorum/keyspace";
 import { LiveCluster, mustFindCluster } from "@kvorum/launchers";
 import type { ReadEvent } from "@kvorum/profile";
+import { renderProfilePage } from "@kvorum/profile/page";
 import { Profiler } from "@kvorum/profile/profiler";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { Workplace } from "../../support/kvorum.ts";

@@ -4,7 +4,6 @@ import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve, sep } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import { renderProfilePage } from "@kvorum/drawing/profile-page";
 import {
   addressesOf,
   type ClusterRecord,
@@ -15,6 +14,7 @@ import {
 } from "@kvorum/launchers";
 import type { Recording, SavedRequest } from "@kvorum/preload/recording";
 import { type Profile, redactProfile } from "@kvorum/profile";
+import { renderProfilePage } from "@kvorum/profile/page";
 import { Profiler, type ProfilerOptions } from "@kvorum/profile/profiler";
 import { Secrets } from "@kvorum/races/reports";
 import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/runtime/files";

@@ -1,6 +1,6 @@
 // The result of a search for races as one HTML file, for `--out`.
 import { markup } from "../markup.ts";
-import { renderStaticPage } from "../profile/static-page.ts";
+import { renderStaticPage } from "../static-page.ts";
 import { RaceFindings, type RaceView } from "./race-findings.ts";
 
 export type { RaceView };

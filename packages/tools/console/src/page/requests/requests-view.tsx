@@ -1,15 +1,8 @@
 // The Requests view: the profile of the application that `kvorum dev` runs.
 
 import { formatMs } from "@kvorum/base";
-import {
-  FindingList,
-  RaceFindings,
-  type RegionColors,
-  RegionLabel,
-  RequestLine,
-  RouteTable,
-  Waterfall,
-} from "@kvorum/drawing";
+import { RaceFindings, type RegionColors, RegionLabel } from "@kvorum/drawing";
+import { FindingList, RequestLine, RouteTable, Waterfall } from "@kvorum/profile/drawing";
 import { placeOf } from "@kvorum/wan";
 import { useState } from "preact/hooks";
 import type { ProfileOverview, RequestOverview } from "../../protocol/api.ts";

@@ -1,8 +1,8 @@
 // Findings, each with its source line, its cost and the suggested fix.
 
 import { formatCount, formatMs } from "@kvorum/base";
-import type { FindingKind, FindingSummary } from "@kvorum/profile";
-import { type Markup, markup } from "../markup.ts";
+import { type Markup, markup } from "@kvorum/drawing";
+import type { FindingKind, FindingSummary } from "../profile.ts";
 import { framesText } from "./labels.ts";
 
 const TITLES: Readonly<Record<FindingKind, string>> = {

@@ -1,9 +1,8 @@
 // Small labels that the parts of a request profile share.
 
 import { formatCount, formatMs } from "@kvorum/base";
-import type { ProfiledRequest } from "@kvorum/profile";
-import { type Markup, markup } from "../markup.ts";
-import { type RegionColors, RegionLabel } from "../region-label.ts";
+import { type Markup, markup, type RegionColors, RegionLabel } from "@kvorum/drawing";
+import type { ProfiledRequest } from "../profile.ts";
 
 /** `db.ts:37 < routes.ts:18`, as the terminal prints it. */
 export function framesText(frames: readonly string[]): string {

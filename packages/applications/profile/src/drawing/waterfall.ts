@@ -1,8 +1,8 @@
 // The KV calls of one request on a time axis. Sequential round trips show as a staircase.
 
 import { formatCount, formatMs } from "@kvorum/base";
-import type { ProfiledCall, ProfiledRequest } from "@kvorum/profile";
-import { type Markup, markup } from "../markup.ts";
+import { type Markup, markup } from "@kvorum/drawing";
+import type { ProfiledCall, ProfiledRequest } from "../profile.ts";
 import { framesText } from "./labels.ts";
 import { shortenKeys } from "./short-keys.ts";
 

@@ -1,13 +1,12 @@
 // A request profile as one HTML file, for `kvorum dev --out`.
 
 import { formatCount, formatMs } from "@kvorum/base";
-import type { Profile } from "@kvorum/profile";
-import { type Markup, markup } from "../markup.ts";
-import { ScrollArea } from "../scroll-area.ts";
+import { type Markup, markup, ScrollArea } from "@kvorum/drawing";
+import { renderStaticPage } from "@kvorum/drawing/static-page";
+import type { Profile } from "../profile.ts";
 import { FindingList } from "./finding-list.ts";
 import { RequestLine } from "./labels.ts";
 import { RouteTable } from "./route-table.ts";
-import { renderStaticPage } from "./static-page.ts";
 import { Waterfall } from "./waterfall.ts";
 
 const UTC_TIME = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium", timeStyle: "long", timeZone: "UTC" });

@@ -1,8 +1,8 @@
 // A page about an application as one HTML file. It runs no script and loads nothing.
 import { Fragment, h } from "preact";
 import { renderToString } from "preact-render-to-string";
-import { type Markup, markup } from "../markup.ts";
-import { DRAWING_STYLE, PROFILE_STYLE, STATIC_PAGE_POLICY } from "../style/style.ts";
+import { type Markup, markup } from "./markup.ts";
+import { DRAWING_STYLE, PROFILE_STYLE, STATIC_PAGE_POLICY } from "./style/style.ts";
 
 export function renderStaticPage(title: string, content: Markup): string {
   const style = h(Fragment, null, h("style", { dangerouslySetInnerHTML: { __html: DRAWING_STYLE + PROFILE_STYLE } }));

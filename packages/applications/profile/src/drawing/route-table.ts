@@ -1,10 +1,8 @@
 // Routes by region: the median duration of each, with a bar on a common scale.
 
 import { formatCount, formatMs } from "@kvorum/base";
-import type { Profile, RouteEstimate, RouteSummary } from "@kvorum/profile";
-import { type Markup, markup } from "../markup.ts";
-import { regionClass } from "../region-color.ts";
-import { type RegionColors, RegionLabel } from "../region-label.ts";
+import { type Markup, markup, type RegionColors, RegionLabel, regionClass } from "@kvorum/drawing";
+import type { Profile, RouteEstimate, RouteSummary } from "../profile.ts";
 
 export interface RouteTableOptions extends RegionColors {
   readonly profile: Pick<Profile, "routes" | "estimates" | "regions">;
