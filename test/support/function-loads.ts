@@ -1,7 +1,9 @@
 // Draws function workloads that make several calls and fail in several ways. Each function keeps a tally of its own operations, which
 // checks a report without any of the recorders' code.
+
 import { createPrng, type Prng } from "@kvorum/base";
 import { defineScenario, type Report, runScenario, type ScenarioKv, type WorkloadFunction } from "@kvorum/scenario";
+import { importScripts } from "@kvorum/scenario/scripts";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology } from "@kvorum/wan";
 
@@ -105,7 +107,7 @@ export async function runFunctions(functions: readonly DrawnFunction[], placemen
       return Promise.resolve();
     },
   );
-  const report: Report = await runScenario({ scenario, play, cluster, seed, command: "", version: "" });
+  const report: Report = await runScenario({ scenario, play, cluster, seed, importScripts, command: "", version: "" });
   const brokenNames = new Set(begun.filter(({ hasFailed }) => hasFailed).map(({ name }) => name));
   return { scenario, topology, report, tallies, brokenNames };
 }

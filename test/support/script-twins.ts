@@ -1,6 +1,7 @@
 // Draws a load and a fault, and runs the load as kv workloads, as function workloads and as scripts. The scripts replay the calls
 // that the kv workloads sent, at the same times and on clients with the same seeds, so their reports must be equal. What the
 // cluster answered is also counted below all recorders, which checks the reports without any of their code.
+
 import { createPrng, type Prng } from "@kvorum/base";
 import type { Cluster } from "@kvorum/cluster";
 import { decodeKey } from "@kvorum/keyspace";
@@ -13,6 +14,7 @@ import {
   type ScenarioKv,
   type Stage,
 } from "@kvorum/scenario";
+import { importScripts } from "@kvorum/scenario/scripts";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology, type TopologyInput } from "@kvorum/wan";
 
@@ -119,7 +121,15 @@ export async function runTwin(twins: Twins, form: TwinForm, model?: TwinRun): Pr
     );
   });
   const counter = new CallCounter(cluster, streams);
-  const report = await runScenario({ scenario, play, cluster: counter.cluster, seed, command: "", version: "" });
+  const report = await runScenario({
+    scenario,
+    play,
+    cluster: counter.cluster,
+    seed,
+    importScripts,
+    command: "",
+    version: "",
+  });
   const recordedFromMs = originAtMs + (report.phases.find(({ recorded }) => recorded)?.fromMs ?? 0);
   const failed = counter.failedAtMs.filter((atMs) => atMs >= recordedFromMs).length;
   return { report, sent: counter.sent, acknowledged: counter.acknowledged, failed };

@@ -1,10 +1,12 @@
 // Runs a scenario on virtual time, and computes its results a second time, by brute force, from what really happened: the state of
 // every replica after each of its steps, and what every client sent and received. It shares no code with the measurements.
+
 import type { ClientOptions, Cluster } from "@kvorum/cluster";
 import { partsOfVersionstamp } from "@kvorum/keyspace";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { ReplicaSettings } from "@kvorum/replica";
 import { loadScenario, type Report, runScenario } from "@kvorum/scenario";
+import { importScripts } from "@kvorum/scenario/scripts";
 import { createSimCluster, type SimCluster } from "@kvorum/sim-cluster";
 import type { Topology } from "@kvorum/wan";
 
@@ -60,6 +62,7 @@ export async function runWithTruth(
     scenario: loadScenario(JSON.stringify(scenario)),
     cluster: truth.observing(cluster),
     seed: options.seed,
+    importScripts,
     command: "",
     version: "test",
     play: async (stage) => {

@@ -1,8 +1,10 @@
 // For drawn faults and delays, a recovery's peak is never below the lag of a write that the script timed itself. The script uses only
 // its own clock and the results of its calls. KVORUM_RECOVERY_SEEDS=1..300 tries more seeds.
+
 import { createPrng, mustExist, type Prng } from "@kvorum/base";
 import { seedsOf } from "@kvorum/runtime/testing";
 import { defineScenario, runScenario, type ScenarioInput, type Stage } from "@kvorum/scenario";
+import { importScripts } from "@kvorum/scenario/scripts";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology } from "@kvorum/wan";
 import { expect, test } from "vitest";
@@ -90,7 +92,13 @@ test.for(seedsOf("KVORUM_RECOVERY_SEEDS", "1..12"))(
     );
     const topology = createTopology({ name: "two", primaryRegion: US, regions }, { source: "test" });
     await using cluster = await createSimCluster({ topology, seed });
-    const { faults, recoveries = [] } = await runScenario({ ...defined, cluster, command: "", version: "" });
+    const { faults, recoveries = [] } = await runScenario({
+      ...defined,
+      cluster,
+      importScripts,
+      command: "",
+      version: "",
+    });
 
     const drawn = JSON.stringify({ regions, timeline, intervalMs });
     const own = recoveries.filter(({ region }) => region === INDIA);

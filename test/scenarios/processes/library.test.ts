@@ -1,8 +1,10 @@
 // Every file in scenarios/ loads and is listed in the manual. test/scenarios/simulated/scenarios.test.ts checks their expectations.
+
 import { readFileSync } from "node:fs";
 import { basename, extname, join } from "node:path";
 import { LIBRARY_DIRECTORY, libraryFiles } from "@kvorum/scenario/find";
 import { loadScenarioFile } from "@kvorum/scenario/loading";
+import { importScripts } from "@kvorum/scenario/scripts";
 import { expect, test } from "vitest";
 
 const SCHEMA_LINE = "# yaml-language-server: $schema=./schema.json";
@@ -16,7 +18,7 @@ test("library: it has scenarios in YAML and in TypeScript", () => {
 test.for(FILES)(
   "library: $file loads, is called as its file, and has a title, a description and expectations",
   async ({ path, name }) => {
-    const { scenario, play } = await loadScenarioFile(path);
+    const { scenario, play } = await loadScenarioFile(path, importScripts);
     expect(scenario.name).toBe(name);
     expect(scenario.title).toBeTruthy();
     expect(scenario.description).toBeTruthy();

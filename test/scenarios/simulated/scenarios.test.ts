@@ -6,6 +6,7 @@ import { importSampling } from "@kvorum/sampling";
 import { answerOf, formatReportTable, isReportOk, paragraphText, reportSchema, runScenario } from "@kvorum/scenario";
 import { libraryFiles } from "@kvorum/scenario/find";
 import { loadScenarioFile } from "@kvorum/scenario/loading";
+import { importScripts } from "@kvorum/scenario/scripts";
 import { compareEpisodes } from "@kvorum/scenario/testing/compare-episodes";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { expect, test } from "vitest";
@@ -38,7 +39,7 @@ test("scenarios: those of every run exist", () => {
 });
 
 for (const path of libraryFiles()) {
-  const { scenario, play, topology } = await loadScenarioFile(path);
+  const { scenario, play, topology } = await loadScenarioFile(path, importScripts);
   const { seed, regionLeaseMs, operationsOpenMax, scale, phases } = scenario;
   const options = phases.some(({ durationMs }) => durationMs >= 3_600_000)
     ? LONG
@@ -50,6 +51,7 @@ for (const path of libraryFiles()) {
       scenario,
       cluster,
       ...(play === null ? {} : { play }),
+      importScripts,
       command: "",
       version: "test",
     });

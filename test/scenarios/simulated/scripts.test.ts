@@ -17,6 +17,7 @@ import {
   type WorkloadFunction,
   withVerdicts,
 } from "@kvorum/scenario";
+import { importScripts } from "@kvorum/scenario/scripts";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
@@ -38,7 +39,7 @@ async function run(settings: Partial<ScenarioInput>, play?: (stage: Stage) => Pr
     seed: 1,
     regionLeaseMs,
   });
-  return reportSchema.parse(await runScenario({ ...defined, cluster, command: "", version: "" }));
+  return reportSchema.parse(await runScenario({ ...defined, cluster, importScripts, command: "", version: "" }));
 }
 
 const workload = (run: WorkloadFunction, clientRegion: string = ASIA, name = "checkout") =>

@@ -47,8 +47,6 @@ export { findRegionProblems, withClientsOf } from "./schema/scenario-regions.ts"
 export { type Scenario, scenarioJsonSchema } from "./schema/scenario-schema.ts";
 export type { ScriptHook } from "./schema/script-hook.ts";
 export { requireStartDate } from "./schema/start-date.ts";
-export type { Stage, StageCheck } from "./script/stage.ts";
-export type { StageProbe } from "./script/stage-probe.ts";
 export {
   type FailedSeed,
   formatSeedRange,
@@ -57,6 +55,7 @@ export {
   seedExceptionLines,
   summarizeSeeds,
 } from "./seeds/summarize-seeds.ts";
+export type { Stage, StageCheck, StageProbe } from "./stage.ts";
 export { describeCondition } from "./timeline/condition.ts";
 export type { WorkloadFunction, WorkloadOperation } from "./workload/kinds/function.ts";
 export type { ScriptApps } from "./workload/script-apps.ts";

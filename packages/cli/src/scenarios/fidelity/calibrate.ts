@@ -1,10 +1,12 @@
 // kvorum fidelity --calibrate: writes this machine's profile.
+
 import { mkdir } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
 import { calibrateMachine } from "@kvorum/bench/calibration";
 import { loadTopology, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/runtime/files";
 import { loadScenarioFile } from "@kvorum/scenario/loading";
+import { importScripts } from "@kvorum/scenario/scripts";
 import type { CliContext } from "../../frame/cli-context.ts";
 import { type OutputOptions, runInterruptible } from "../../frame/run-command.ts";
 import { createRunView } from "../run/run-view.ts";
@@ -21,7 +23,7 @@ export async function runCalibrateCommand(context: CliContext, options: Calibrat
     const topology =
       options.file === undefined
         ? loadTopology(directory, TOPOLOGY_DEFAULT)
-        : (await loadScenarioFile(options.file)).topology;
+        : (await loadScenarioFile(options.file, importScripts)).topology;
     const out = resolve(directory, options.out ?? ".");
     requireOutputDirectory(out);
     const view = createRunView(context);

@@ -7,6 +7,7 @@ import type { Column } from "@kvorum/report/table";
 import { requireOutputDirectory, writeOutputFile } from "@kvorum/runtime/files";
 import { type Fidelity, verifyFidelity, writeReport } from "@kvorum/scenario";
 import { loadScenarioFile, reloaded } from "@kvorum/scenario/loading";
+import { importScripts } from "@kvorum/scenario/scripts";
 import type { CliContext } from "../../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../../frame/run-command.ts";
 import { formatTable } from "../../output/table.ts";
@@ -28,7 +29,7 @@ export interface FidelityOptions extends OutputOptions {
 
 export async function runFidelityCommand(context: CliContext, options: FidelityOptions): Promise<void> {
   await runInterruptible(context, options, async (interruption) => {
-    const written = await loadScenarioFile(options.file, "live");
+    const written = await loadScenarioFile(options.file, importScripts, "live");
     const machine = options.machine && topologyFilesIn(context.directory).readMachine(options.machine);
     const loaded = machine ? { ...written, topology: { ...written.topology, machine } } : written;
     const out = resolve(context.directory, options.out ?? `reports/${loaded.scenario.name}-fidelity`);

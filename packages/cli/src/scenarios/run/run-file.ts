@@ -25,6 +25,7 @@ import {
   requireMeasurable,
   withOverrides,
 } from "@kvorum/scenario/loading";
+import { importScripts } from "@kvorum/scenario/scripts";
 import { isTopologyPath, parseSettings } from "@kvorum/scenario/settings";
 import type { CliContext } from "../../frame/cli-context.ts";
 import { logConsole } from "../../frame/divert-console.ts";
@@ -135,7 +136,12 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
 async function loadForRun({ directory }: CliContext, options: ScenarioOptions): Promise<LoadedScenario> {
   const { file, on, cluster, topology } = options;
   const settings = parseSettings(options.set ?? []);
-  const loaded = await loadOnTopology(file, topology === undefined ? undefined : loadTopology(directory, topology), on);
+  const loaded = await loadOnTopology(
+    file,
+    importScripts,
+    topology === undefined ? undefined : loadTopology(directory, topology),
+    on,
+  );
   if (cluster === undefined) {
     const changed = await withOverrides(loaded, settings);
     requireMeasurable(changed);

@@ -23,6 +23,7 @@ import {
   writeReport,
 } from "@kvorum/scenario";
 import { loadOnTopology } from "@kvorum/scenario/loading";
+import { importScripts } from "@kvorum/scenario/scripts";
 import { parseSettings } from "@kvorum/scenario/settings";
 import { describeRoundTrips } from "@kvorum/wan";
 import type { CliContext } from "../../frame/cli-context.ts";
@@ -68,7 +69,7 @@ export async function runSeedsCommand(context: CliContext, options: SeedsOptions
       refusePipe(file, "--seeds");
       if (topology !== undefined) {
         // Refuses a scenario before any other has run. The results of several scenarios do not show their notes.
-        const { scenario, mapping } = await loadOnTopology(file, topology);
+        const { scenario, mapping } = await loadOnTopology(file, importScripts, topology);
         for (const note of options.files.length > 1 ? (mapping?.notes ?? []) : []) {
           context.stderr.write(`${scenario.name}: ${note}\n`);
         }

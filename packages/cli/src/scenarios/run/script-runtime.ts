@@ -17,7 +17,7 @@ import {
   type NodeParent,
 } from "@kvorum/launchers/node-parent";
 import { IS_CLONE, KVORUM_DIRECTORY } from "@kvorum/runtime/files";
-import { DENO_MAIN, findScenario, LIBRARY_DIRECTORY, MODULE_SUFFIXES } from "@kvorum/scenario/find";
+import { findScenario, LIBRARY_DIRECTORY, MODULE_SUFFIXES } from "@kvorum/scenario/find";
 import type { RuntimeCommand } from "@kvorum/supervisor/runtimes";
 import type { CliContext, ExitCode } from "../../frame/cli-context.ts";
 import { SIGNALS } from "../../frame/interruption.ts";
@@ -36,6 +36,8 @@ type Attempt =
 /** The first whose module hooks apply to nested imports. */
 const DENO_VERSION_MIN = "2.9";
 const PROGRAM = join(KVORUM_DIRECTORY, "packages", IS_CLONE ? "cli/bin/kvorum.mjs" : "kvorum/dist/kvorum.js");
+/** Runs kvorum under the configuration of a Deno project. */
+const DENO_MAIN = new URL("../../../../applications/script-host/src/deno-main.ts", import.meta.url);
 
 /** @param names the command's scenarios. @param run runs the command in this process */
 export async function runInScriptRuntime(context: CliContext, names: readonly string[], run: Run): Promise<void> {

@@ -4,7 +4,6 @@ import { importSampling } from "@kvorum/sampling";
 import { type Report, runScenario } from "@kvorum/scenario";
 import { isBuiltIn } from "@kvorum/scenario/find";
 import {
-  hasLoadedPackages,
   type LoadedScenario,
   loadOnTopology,
   reloaded,
@@ -13,6 +12,7 @@ import {
   withOverrides,
   withPoint,
 } from "@kvorum/scenario/loading";
+import { hasLoadedPackages, importScripts } from "@kvorum/scenario/scripts";
 import type { Settings } from "@kvorum/scenario/settings";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import type { Topology } from "@kvorum/wan";
@@ -39,7 +39,7 @@ const loaded = new Map<string, LoadedScenario>();
 inheritDivertedConsole();
 serveTasks(async ({ file, topology, seed, command, overrides, settings }: SeedTask) => {
   const known = loaded.get(file);
-  const scenario = await (known === undefined ? loadOnTopology(file, topology) : reloaded(known, "sim"));
+  const scenario = await (known === undefined ? loadOnTopology(file, importScripts, topology) : reloaded(known, "sim"));
   loaded.set(file, scenario);
   const point =
     settings === undefined
@@ -61,6 +61,7 @@ async function runSeed(
   await using cluster = await createSimCluster({ topology, seed, regionLeaseMs, operationsOpenMax, startAtMs });
   return await runScenario({
     importSampling,
+    importScripts,
     scenario,
     cluster,
     seed,

@@ -4,6 +4,7 @@ import { formatExactMs } from "@kvorum/base";
 import { loadTopology } from "@kvorum/cluster";
 import { findScenario } from "@kvorum/scenario/find";
 import { type LoadedScenario, loadOnTopology, shownPath } from "@kvorum/scenario/loading";
+import { importScripts } from "@kvorum/scenario/scripts";
 import { votersOf } from "@kvorum/wan";
 import type { CliContext } from "../../frame/cli-context.ts";
 import type { CommandReport } from "../../frame/run-command.ts";
@@ -17,7 +18,11 @@ export async function describeScenario(
   named?: string,
 ): Promise<CommandReport> {
   const file = findScenario(directory, name);
-  const loaded = await loadOnTopology(file, named === undefined ? undefined : loadTopology(directory, named));
+  const loaded = await loadOnTopology(
+    file,
+    importScripts,
+    named === undefined ? undefined : loadTopology(directory, named),
+  );
   const { scenario, topology, mapping } = loaded;
   // The comment of a built-in file explains its results with the distances of `deploy`.
   const header = mapping === undefined ? headerOf(loaded.text) : `${scenario.description}\n`;

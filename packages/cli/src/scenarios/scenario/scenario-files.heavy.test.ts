@@ -5,6 +5,7 @@ import { KvorumError } from "@kvorum/base";
 import { createTestDirectory } from "@kvorum/runtime/testing";
 import { findScenario, LIBRARY_DIRECTORY } from "@kvorum/scenario/find";
 import { loadScenarioFile } from "@kvorum/scenario/loading";
+import { importScripts } from "@kvorum/scenario/scripts";
 import { beforeEach, expect, test } from "vitest";
 import { createTestContext } from "../../testing/test-context.ts";
 import { SCENARIO_TEMPLATES } from "../scenario.ts";
@@ -54,11 +55,11 @@ test("findScenario: a name means a file here, then in scenarios/, then in the li
 });
 
 test("loadScenarioFile: a missing file gets a suggestion, or the list of scenarios", async () => {
-  const { code, message } = await refusalOf(loadScenarioFile(join(directory, "nothing.yaml")));
+  const { code, message } = await refusalOf(loadScenarioFile(join(directory, "nothing.yaml"), importScripts));
   expect([code, message]).toEqual(["invalid_argument", expect.stringContaining("replication-lag")]);
-  const mistyped = await refusalOf(loadScenarioFile(join(directory, "leader-crsh")));
+  const mistyped = await refusalOf(loadScenarioFile(join(directory, "leader-crsh"), importScripts));
   expect(mistyped.message).toMatch(/leader-crsh; did you mean leader-crash\?/);
-  const itsDirectory = await refusalOf(loadScenarioFile(directory));
+  const itsDirectory = await refusalOf(loadScenarioFile(directory, importScripts));
   expect([itsDirectory.code, itsDirectory.message]).toEqual([
     "invalid_argument",
     expect.stringContaining("is not a file"),
@@ -70,24 +71,30 @@ test("loadScenarioFile: unknown places are reported with line and column", async
     "x.yaml",
     `${MINIMAL}timeline:\n  - { at: 0s, fault: { kind: kill, target: leder } }\n  - { at: 0s, fault: { kind: pause, target: "relay:local" } }\n`,
   );
-  const { details } = await refusalOf(loadScenarioFile(file));
+  const { details } = await refusalOf(loadScenarioFile(file, importScripts));
   expect(details.problems).toEqual([
     expect.stringMatching(/:8:44: topology local has no place.* "leder"; did you mean leader\?/),
   ]);
   const elsewhere = await refusalOf(
-    loadScenarioFile(write("y.yaml", MINIMAL.replace("{ clientRegion: local", "{ clientRegion: mars"))),
+    loadScenarioFile(write("y.yaml", MINIMAL.replace("{ clientRegion: local", "{ clientRegion: mars")), importScripts),
   );
   expect(elsewhere.message).toMatch(/y\.yaml:6:21: topology local has no region "mars"/);
 });
 
 test("loadScenarioFile: an invalid topology is reported at its source: inline, by name, or in its own file", async () => {
   const inline = write("a.yaml", MINIMAL.replace("topology: local", "topology: { extends: locl }"));
-  expect((await refusalOf(loadScenarioFile(inline))).message).toMatch(/a\.yaml:3:22: .*did you mean local/);
+  expect((await refusalOf(loadScenarioFile(inline, importScripts))).message).toMatch(
+    /a\.yaml:3:22: .*did you mean local/,
+  );
   const named = write("b.yaml", MINIMAL.replace("topology: local", "topology: atlantis"));
-  expect((await refusalOf(loadScenarioFile(named))).message).toMatch(/b\.yaml:3:11: .*atlantis is neither a preset/);
+  expect((await refusalOf(loadScenarioFile(named, importScripts))).message).toMatch(
+    /b\.yaml:3:11: .*atlantis is neither a preset/,
+  );
   write("t.yaml", "name: t\n");
   const file = write("c.yaml", MINIMAL.replace("topology: local", "topology: t.yaml"));
-  expect((await refusalOf(loadScenarioFile(file))).message).toMatch(/^t\.yaml:1:1: primaryRegion is missing/);
+  expect((await refusalOf(loadScenarioFile(file, importScripts))).message).toMatch(
+    /^t\.yaml:1:1: primaryRegion is missing/,
+  );
 });
 
 test("loadScenarioFile: loads TypeScript, and rejects a module that lacks the export or throws", async () => {
@@ -101,11 +108,13 @@ export const scenario = defineScenario(
 );
 `,
   );
-  const { scenario, play, topology } = await loadScenarioFile(file);
+  const { scenario, play, topology } = await loadScenarioFile(file, importScripts);
   expect([scenario.name, typeof play, topology.name]).toEqual(["played", "function", "local"]);
-  const nothing = await refusalOf(loadScenarioFile(write("nothing.ts", "export const story = 1;\n")));
+  const nothing = await refusalOf(loadScenarioFile(write("nothing.ts", "export const story = 1;\n"), importScripts));
   expect([nothing.code, nothing.message]).toEqual(["invalid_config", expect.stringContaining("exports no scenario")]);
-  const broken = await refusalOf(loadScenarioFile(write("broken.ts", 'throw new Error("no such luck");\n')));
+  const broken = await refusalOf(
+    loadScenarioFile(write("broken.ts", 'throw new Error("no such luck");\n'), importScripts),
+  );
   expect([broken.code, broken.message]).toEqual(["invalid_config", expect.stringContaining("no such luck")]);
 });
 
@@ -161,7 +170,7 @@ test("scenario new: every template is a scenario that an editor can check", asyn
     const name = `my-${template}`;
     await createScenario(context(), { name, template });
     const file = join(directory, `${name}.yaml`);
-    expect((await loadScenarioFile(file)).scenario.name).toBe(name);
+    expect((await loadScenarioFile(file, importScripts)).scenario.name).toBe(name);
     const [, schema = ""] = /^# yaml-language-server: \$schema=(.+)\n/.exec(readFileSync(file, "utf8")) ?? [];
     expect(fileURLToPath(new URL(schema, pathToFileURL(file)))).toBe(join(LIBRARY_DIRECTORY, "schema.json"));
   }
@@ -195,7 +204,7 @@ test("scenario new: --from models a profile's traffic without its data, and refu
     "no KV calls",
   );
   await create({ version: 1, requests, traffic });
-  const { scenario, topology, text } = await loadScenarioFile(join(directory, "app.yaml"));
+  const { scenario, topology, text } = await loadScenarioFile(join(directory, "app.yaml"), importScripts);
   expect(topology.name).toBe("three-continents");
   expect(scenario.workloads).toMatchObject([
     { ratePerSecond: 80, mix: { write: 25, strongRead: 75 }, valueSizeBytes: 300 },
@@ -204,7 +213,7 @@ test("scenario new: --from models a profile's traffic without its data, and refu
 });
 
 test.for(["load.cjs", "load.tsx"])("scenario files: %s is refused as a script, and not read as YAML", async (name) => {
-  await expect(loadScenarioFile(write(name, "exports.scenario = {};"))).rejects.toMatchObject({
+  await expect(loadScenarioFile(write(name, "exports.scenario = {};"), importScripts)).rejects.toMatchObject({
     code: "invalid_config",
     message: expect.stringContaining("ends in one of .ts, .mts, .js, .mjs"),
   });

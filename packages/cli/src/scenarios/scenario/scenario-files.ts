@@ -1,4 +1,5 @@
 // kvorum scenario list | check | new: bundled scenarios and the user's own.
+
 import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { basename, extname, isAbsolute, join, relative, sep } from "node:path";
@@ -7,6 +8,7 @@ import { formatExactMs, KvorumError, shellWord } from "@kvorum/base";
 import { TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { findScenario, LIBRARY_DIRECTORY, libraryFiles } from "@kvorum/scenario/find";
 import { loadOnTopology, loadScenarioFile, requireMeasurable, shownPath } from "@kvorum/scenario/loading";
+import { importScripts } from "@kvorum/scenario/scripts";
 import type { CliContext } from "../../frame/cli-context.ts";
 import type { CommandReport } from "../../frame/run-command.ts";
 import { loadTopologyOption } from "../../frame/topology-option.ts";
@@ -20,7 +22,7 @@ import { notesOnScript } from "./script-notes.ts";
 export async function listScenarios({ paint }: CliContext): Promise<CommandReport> {
   const scenarios = await Promise.all(
     libraryFiles().map(async (file) => {
-      const { scenario } = await loadScenarioFile(file);
+      const { scenario } = await loadScenarioFile(file, importScripts);
       const { title = "", clocks } = scenario;
       return { name: basename(file, extname(file)), file, title, clocks, durationMs: durationMsOf(scenario) };
     }),
@@ -46,7 +48,7 @@ export async function checkScenarios(
   const files = names.map((name) => findScenario(directory, name));
   const wrong: KvorumError[] = [];
   for (const file of files) {
-    await loadScenarioFile(file)
+    await loadScenarioFile(file, importScripts)
       .then((loaded) => requireMeasurable(loaded))
       .catch((thrown: unknown) => wrong.push(KvorumError.from(thrown)));
   }
@@ -103,6 +105,7 @@ export async function createScenario(
   const fromBuiltIn = async (source: string): Promise<string> => {
     const loaded = await loadOnTopology(
       source,
+      importScripts,
       topology === undefined ? undefined : loadTopologyOption(context, topology),
     );
     for (const note of loaded.mapping?.notes ?? []) {

@@ -9,6 +9,7 @@ import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/r
 import type { Report } from "@kvorum/scenario";
 import { findScenario } from "@kvorum/scenario/find";
 import { type LoadedScenario, loadOnTopology, withOverrides } from "@kvorum/scenario/loading";
+import { importScripts } from "@kvorum/scenario/scripts";
 import { magnitudeOf, parseSettings, type Settings, type SettingValue } from "@kvorum/scenario/settings";
 import {
   checkLagPoint,
@@ -59,7 +60,7 @@ export async function runSweepCommand(context: CliContext, name: string, options
     const file = findScenario(context.directory, name);
     refusePipe(file, "a sweep");
     const topology = options.topology === undefined ? undefined : loadTopology(context.directory, options.topology);
-    const loaded = await loadOnTopology(file, topology);
+    const loaded = await loadOnTopology(file, importScripts, topology);
     const { scenario } = loaded;
     const { placement } = options;
     const question = {

@@ -28,7 +28,5 @@ test.for<[string, number, boolean, Case]>([
   const recoveries = catchUpsMs.map((catchUpMs) => ({ fault: 0, catchUpMs }) as Recovery);
   const periods = new FaultPeriods({ faults, recoveries }, { originAtMs: ORIGIN_AT_MS, hasEarlierFaults });
   const sentAtMs = ORIGIN_AT_MS + atMs;
-  expect(periods.explainAny([{ code: "unreachable", place: null, sentAtMs, endedAtMs: sentAtMs + 100 }])).toBe(
-    expected,
-  );
+  expect(periods.explainAny([{ sentAtMs, endedAtMs: sentAtMs + 100 }])).toBe(expected);
 });

@@ -1,6 +1,5 @@
 // When a fault may have effects: from its injection until shortly after the replicas have caught up.
 import type { Measured } from "@kvorum/report";
-import type { FailedCall } from "@kvorum/script-host";
 import { RECOVERY_GRACE_MS } from "../limits.ts";
 
 export type Faults = Pick<Measured, "faults" | "recoveries">;
@@ -40,8 +39,8 @@ export class FaultPeriods {
       : faultPeriodsOf(report, { graceMs: RECOVERY_GRACE_MS });
   }
 
-  /** Whether any of the calls was in flight during a fault or its recovery. */
-  explainAny(calls: readonly FailedCall[]): boolean {
+  /** Whether any of the calls was in flight during a fault or its recovery. Times are on the run's clock. */
+  explainAny(calls: readonly { readonly sentAtMs: number; readonly endedAtMs: number }[]): boolean {
     const originAtMs = this.#originAtMs;
     return calls.some(({ sentAtMs, endedAtMs }) =>
       this.#periods.some(({ fromMs, toMs }) => sentAtMs <= originAtMs + toMs && originAtMs + fromMs <= endedAtMs),

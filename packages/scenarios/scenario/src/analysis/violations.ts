@@ -1,9 +1,8 @@
 // Finds when and where a check failed. The samples that exceeded its bound are grouped by the faults that they met, and the largest
 // group gives the time and the faults. That is coincidence in time, as in an episode, and no proof of a cause.
 import { type Check, EPISODE_DELAY_MS_MAX, type Violation } from "@kvorum/report";
-import type { FunctionRecord } from "../recording/function-record.ts";
 import { roundMs } from "./exposure.ts";
-import { FaultPeriods, type Faults, faultPeriodsOf } from "./fault-periods.ts";
+import { type Faults, faultPeriodsOf } from "./fault-periods.ts";
 
 /** A sample that exceeded a bound. Times are since the start of the load, and `toMs` is infinite if it never ended. */
 export interface Excess {
@@ -11,6 +10,11 @@ export interface Excess {
   readonly region?: string;
   readonly fromMs: number;
   readonly toMs: number;
+}
+
+/** A failed operation has no latency, and counts when it was due. */
+export function excessOf(region: string, fromMs: number, durationMs = Infinity): Excess {
+  return { region, fromMs, toMs: durationMs === Infinity ? fromMs : fromMs + durationMs };
 }
 
 /** The check as it is if there are no samples. */
@@ -45,27 +49,4 @@ export function withViolation(check: Check, metric: string, samples: readonly Ex
     hasOthers: group.length < samples.length,
   };
   return { ...check, violation };
-}
-
-/** Adds its violation to a failed check of a function's assertions or exceptions. Other checks are returned as they are. */
-export function withFunctionViolation(
-  check: Check,
-  run: {
-    readonly script: Readonly<Record<"functions" | "jobs", { readonly records: readonly FunctionRecord[] }>> | null;
-    readonly recorder: { readonly originAtMs: number };
-    readonly sharing: { readonly hasEarlierFaults: boolean };
-    readonly report: Faults;
-  },
-): Check {
-  const [, name, claim] = /^(?:function|job) (.*): (no assertion failed|it succeeds)$/.exec(check.name) ?? [];
-  const { originAtMs } = run.recorder;
-  const faults = new FaultPeriods(run.report, { ...run.sharing, originAtMs });
-  const timesMsOf = (record: FunctionRecord): readonly number[] =>
-    claim === "it succeeds"
-      ? record.failures.flatMap((it) => (faults.explainAny(it.failedCalls) ? [] : it.intendedAtMs - originAtMs))
-      : record.assertionTimesMs;
-  const samples = [...(run.script?.functions.records ?? []), ...(run.script?.jobs.records ?? [])]
-    .filter((record) => !check.ok && record.name === name)
-    .flatMap((record) => timesMsOf(record).map((atMs) => ({ region: record.region, fromMs: atMs, toMs: atMs })));
-  return withViolation(check, "function.failed", samples, run.report);
 }

@@ -7,9 +7,6 @@ import { SCENARIO_RULES } from "../library/scenario-rules.ts";
 /** The directory of the bundled scenarios. */
 export const LIBRARY_DIRECTORY: string = join(KVORUM_DIRECTORY, "scenarios");
 
-/** Runs kvorum under the configuration of a Deno project. */
-export const DENO_MAIN: URL = new URL("../../../../applications/script-host/src/deno-main.ts", import.meta.url);
-
 /** The suffixes of scenarios that are programs. */
 export const MODULE_SUFFIXES: readonly string[] = [".ts", ".mts", ".js", ".mjs"];
 const SUFFIXES = [".yaml", ...MODULE_SUFFIXES];

@@ -1,4 +1,3 @@
-export { hasLoadedPackages } from "@kvorum/script-host";
 export { lagScenarioOf } from "../library/lag-scenario.ts";
 export { renameRegions, rolesOf, rttMsToPrimary } from "../library/roles.ts";
 export {

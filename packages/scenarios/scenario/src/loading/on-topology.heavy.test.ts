@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 import { formatExpectation } from "../expectation/verify-expectation.ts";
 import { lagScenarioOf } from "../library/lag-scenario.ts";
 import { findRegionProblems } from "../schema/scenario-regions.ts";
+import { importScripts } from "../script/import-scripts.ts";
 import { BUILT_IN_NAMES, findScenario, LIBRARY_DIRECTORY, libraryNames } from "./find-scenario.ts";
 import { type LoadedScenario, withSettings } from "./load-scenario-file.ts";
 import { loadOnTopology, onTopology } from "./on-topology.ts";
@@ -17,6 +18,7 @@ const directory = createSharedDirectory();
 function load(name: string, topology?: string | TopologyInput): Promise<LoadedScenario> {
   return loadOnTopology(
     findScenario(LIBRARY_DIRECTORY, name),
+    importScripts,
     topology === undefined ? undefined : topologyFrom(topology),
   );
 }
@@ -114,5 +116,5 @@ test.for([
 test("loadOnTopology: a user's file is not mapped, even a copy of a built-in one", async () => {
   const file = join(directory, "bank.yaml");
   writeFileSync(file, readFileSync(join(LIBRARY_DIRECTORY, "bank.yaml")));
-  await expect(loadOnTopology(file, topologyFrom(FOUR))).rejects.toThrow("is your own");
+  await expect(loadOnTopology(file, importScripts, topologyFrom(FOUR))).rejects.toThrow("is your own");
 });

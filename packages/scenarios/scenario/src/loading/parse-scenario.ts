@@ -6,7 +6,7 @@ import type { ReadRateTable } from "../schema/ramp-files.ts";
 import type { ScenarioInput } from "../schema/scenario-fields.ts";
 import { type Scenario, scenarioSchemaOf } from "../schema/scenario-schema.ts";
 import type { ScriptHook } from "../schema/script-hook.ts";
-import type { Stage } from "../script/stage.ts";
+import type { Stage } from "../stage.ts";
 import type { WorkloadFunction } from "../workload/kinds/function.ts";
 
 /**

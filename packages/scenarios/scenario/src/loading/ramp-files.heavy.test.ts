@@ -31,7 +31,7 @@ function load(files: Readonly<Record<string, string>>, ramps: readonly string[],
   }
   const workloads = ramps.map((ramp) => `{ ${WRITES}, ${ramp} }`);
   writeFileSync(join(directory, "s.yaml"), `name: s\nworkloads: [${workloads}]\n${more}`);
-  return loadScenarioFile(join(directory, "s.yaml"));
+  return loadScenarioFile(join(directory, "s.yaml"), () => expect.unreachable("YAML needs no script"));
 }
 
 function ratesOf({ scenario }: LoadedScenario, workload = 0): readonly number[] {

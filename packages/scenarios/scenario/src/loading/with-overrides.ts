@@ -17,7 +17,7 @@ export async function withOverrides(loaded: LoadedScenario, settings: Settings):
   // The bounds of a built-in scenario are derived from its topology.
   const mapped =
     isBuiltIn(loaded.file) && paths.some(isTopologyPath)
-      ? await loadOnTopology(loaded.file, withSettings(loaded, settings).topology)
+      ? await loadOnTopology(loaded.file, loaded.importScripts, withSettings(loaded, settings).topology)
       : loaded;
   const changed = withSettings(mapped, settings);
   const { expectations } = changed.scenario;

@@ -1,8 +1,10 @@
 // What the operations of one function did in one region. Mutable; written during the load, and read once by the report.
+
 import type { ErrorCode, Region } from "@kvorum/base";
 import { type FunctionException, groupExceptions } from "@kvorum/report";
 import type { DescribedException, FailedCall, FollowedRedirects } from "@kvorum/script-host";
 import { EXCEPTION_KINDS_MAX } from "../limits.ts";
+import { INVALID_CALL } from "./run-recorder.ts";
 
 /** The most calls of which each began after the previous one had ended. Calls are added in the order of their ends. */
 export class CallChain {
@@ -121,9 +123,6 @@ interface CallResult {
 export function isToPrimary({ region, servedIn }: CallResult, primaryRegion: Region): boolean {
   return servedIn === null || (servedIn !== region && servedIn === primaryRegion);
 }
-
-/** The code of a call that no cluster would accept, such as a sum on a number. It says nothing about the cluster's health. */
-export const INVALID_CALL: ErrorCode = "invalid_argument";
 
 type Exception = Omit<FunctionException, "firstAtMs" | "count" | "hasOtherTexts">;
 

@@ -5,11 +5,13 @@ import type { ClusterNodeStatus } from "@kvorum/cluster";
 import type { OperationKind } from "@kvorum/measurements";
 import { OPERATION_TIMEOUT_MS } from "../limits.ts";
 import { ClientSeries } from "./client-series.ts";
-import { INVALID_CALL } from "./function-record.ts";
 import { IntervalCounts } from "./interval-counts.ts";
 import { OperationTimes } from "./operation-times.ts";
 import { RegionRecorder } from "./region-recorder.ts";
 import type { TimeAboveQuery } from "./time-above-query.ts";
+
+/** The code of a call that no cluster would accept, such as a sum on a number. It says nothing about the cluster's health. */
+export const INVALID_CALL: ErrorCode = "invalid_argument";
 
 /** A phase of the run, with its bounds in ms since the start of the load. */
 export interface RecordedPhase {

@@ -1,4 +1,5 @@
 // Each built-in check must see its failure under kv workloads, under functions and under a script.
+
 import { mustExist } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
 import { partsOfVersionstamp } from "@kvorum/keyspace";
@@ -8,7 +9,8 @@ import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { defineScenario } from "../loading/parse-scenario.ts";
 import type { ScenarioInput } from "../schema/scenario-fields.ts";
-import type { Stage } from "../script/stage.ts";
+import { importScripts } from "../script/import-scripts.ts";
+import type { Stage } from "../stage.ts";
 import { createFaultyCluster, type InjectedBugs } from "../testing/faulty-cluster.ts";
 import { runScenario } from "./run-scenario.ts";
 
@@ -93,7 +95,15 @@ test.for(CASES)("built-in checks: %s is planted under %s, and exactly that fails
   const { scenario, play } = mustExist(FORMS[form], form)({ name: "planted", duration: "1500ms", timeline });
   const faulty = createFaultyCluster(cluster, { tamper: abort, ...bugs });
   const { signal } = interruption;
-  const { checks } = await runScenario({ scenario, play, cluster: faulty, signal, command: "", version: "" });
+  const { checks } = await runScenario({
+    scenario,
+    play,
+    cluster: faulty,
+    signal,
+    importScripts,
+    command: "",
+    version: "",
+  });
   const notPassed = checks.filter((check) => outcomeOf(check) !== "passed");
   expect(notPassed.map((it) => [it.name.split(":")[0], it.ok])).toEqual(topic === "nothing" ? [] : [[topic, false]]);
 });

@@ -5,6 +5,7 @@ import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology } from "@kvorum/wan";
 import { beforeEach, expect, test, vi } from "vitest";
 import { defineScenario, type Report, runScenario, type ScenarioInput, type WorkloadFunction } from "../index.ts";
+import { importScripts } from "../script/import-scripts.ts";
 
 const [US, INDIA] = ["us-east-1", "ap-south-1"];
 
@@ -19,7 +20,7 @@ async function run(replicationDelayMs: number, settings: Partial<ScenarioInput>)
   const topology = createTopology({ name: "late", primaryRegion: US, regions }, { source: "test" });
   await using cluster = await createSimCluster({ topology, seed: 1 });
   const defined = defineScenario({ name: "late", duration: "1s", ...settings });
-  const report = await runScenario({ ...defined, cluster, command: "", version: "" });
+  const report = await runScenario({ ...defined, cluster, importScripts, command: "", version: "" });
   return { report, tookMs: cluster.clock.nowMs() };
 }
 

@@ -10,7 +10,7 @@ import {
   timeAboveSubject,
 } from "@kvorum/report";
 import { type CheckedRead, entryLagsOf } from "../analysis/region-tallies.ts";
-import type { Excess } from "../analysis/violations.ts";
+import { type Excess, excessOf } from "../analysis/violations.ts";
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { timeAboveRowOf } from "../expectation/time-above-queries.ts";
 import type { Findings } from "./findings.ts";
@@ -94,29 +94,9 @@ function findInRecords(
 ): readonly Excess[] {
   const { metric } = expectation;
   const { originAtMs, operationTimes } = recorder;
-  /** A failed operation has no latency, and counts when it was due. */
-  const excessOf = (region: string, fromMs: number, durationMs = Infinity): Excess => ({
-    region,
-    fromMs,
-    toMs: durationMs === Infinity ? fromMs : fromMs + durationMs,
-  });
-  if (metric === "functionMs" || metric === "function.failed" || metric === "function.failedPercent") {
-    return [...(script?.functions.records ?? []), ...(script?.jobs.records ?? [])]
-      .filter(({ name }) => name === expectation.workload)
-      .flatMap(({ region, operations }) =>
-        operations
-          .filter(({ outcome, durationMs }) => outcome === "failed" || (metric === "functionMs" && durationMs >= limit))
-          .map(({ intendedAtMs, durationMs }) => excessOf(region, intendedAtMs - originAtMs, durationMs)),
-      );
-  }
-  if ("route" in expectation) {
-    return (script?.functions.routes.records() ?? [])
-      .filter(({ name }) => name === expectation.route)
-      .flatMap(({ requests }) => requests)
-      .filter(({ outcome, durationMs }) =>
-        outcome === "failed" ? metric !== "route.roundTrips" : metric === "routeMs" && durationMs >= limit,
-      )
-      .map(({ region, sentAtMs, durationMs }) => excessOf(region, sentAtMs - originAtMs, durationMs));
+  const ofScript = script?.findExcesses(expectation, limit);
+  if (ofScript) {
+    return ofScript;
   }
   if (metric === "staleReads.stale" || metric === "staleReads.percent") {
     return staleReads.map(({ read, atMs }) => excessOf(read.region, atMs - originAtMs));

@@ -13,9 +13,9 @@ import type { LinkTrafficLog } from "../recording/link-traffic.ts";
 import type { Reconnections } from "../recording/reconnections.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { PlacedPhase, RunPlan } from "../run-plan.ts";
-import type { ScriptRun } from "../script/script-run.ts";
 import type { AvailabilitySample } from "../workload/probes/availability-probe.ts";
 import type { WorkloadDriver } from "../workload/workload-driver.ts";
+import type { ScriptResults } from "./script-ports.ts";
 import type { SharedSettings } from "./shared-settings.ts";
 
 export interface Findings {
@@ -59,17 +59,5 @@ export interface Findings {
   readonly samples: Pick<ClusterSampler, "replicas" | "machines">;
   readonly spaceTimeTraces: Traces;
   /** Null without a play and without function workloads. */
-  readonly script: Pick<
-    ScriptRun,
-    | "notes"
-    | "stalls"
-    | "functions"
-    | "jobs"
-    | "messages"
-    | "missedCronJobs"
-    | "hasCutOff"
-    | "failedCalls"
-    | "checks"
-    | "warnings"
-  > | null;
+  readonly script: ScriptResults | null;
 }

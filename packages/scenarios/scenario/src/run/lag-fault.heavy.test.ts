@@ -1,10 +1,12 @@
 // The fault `lag` in timelines and scripts, and what a report says of it. Arrivals are fixed, so the expected counts are arithmetic.
+
 import assert from "node:assert/strict";
 import { renderReportPage, reportSchema } from "@kvorum/report";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology } from "@kvorum/wan";
 import { expect, test, vi } from "vitest";
 import { defineScenario, type Report, runScenario, type ScenarioInput, type Stage } from "../index.ts";
+import { importScripts } from "../script/import-scripts.ts";
 import { runText } from "../testing/run-text.ts";
 
 const [US, INDIA] = ["us-east-1", "ap-south-1"];
@@ -39,7 +41,7 @@ async function run(
     await cluster.inflict({ kind: "lag", datacenters: topology.regions[1]?.datacenters ?? [], lag: earlierLag });
   }
   const defined = defineScenario({ name: "lag", duration: "10s", workloads: [WRITER, READER], ...settings }, play);
-  return reportSchema.parse(await runScenario({ ...defined, cluster, command: "", version: "" }));
+  return reportSchema.parse(await runScenario({ ...defined, cluster, importScripts, command: "", version: "" }));
 }
 
 const lag = (delay: string, target = INDIA) => ({ kind: "lag", target, delay }) as const;

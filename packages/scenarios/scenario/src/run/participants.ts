@@ -12,13 +12,13 @@ import type { RunRecorder } from "../recording/run-recorder.ts";
 import { workloadNamesOf } from "../schema/checked-scenario.ts";
 import { preloadShareOf } from "../schema/scale.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
-import { type OpenOptions, ScriptRun } from "../script/script-run.ts";
 import { AvailabilityProbe } from "../workload/probes/availability-probe.ts";
 import { VisibilityProbe } from "../workload/probes/visibility-probe.ts";
 import type { ClientRequest, WorkloadContext, WorkloadDriver } from "../workload/workload-driver.ts";
 import { WORKLOAD_KINDS } from "../workload/workload-schema.ts";
 import type { Isolation } from "./isolation-port.ts";
 import { quiesce } from "./quiesce.ts";
+import type { OpenOptions, ScriptPort, ScriptsPort } from "./script-ports.ts";
 
 export interface ParticipantsOptions {
   readonly scenario: Scenario;
@@ -28,7 +28,8 @@ export interface ParticipantsOptions {
   readonly isolation: Isolation | undefined;
   readonly seed: number;
   readonly isSampled: boolean;
-  readonly hasPlay: boolean;
+  /** Null without a play and without function workloads. */
+  readonly scripts: ScriptsPort | null;
   readonly failoverTargets: () => readonly DatacenterId[];
   readonly signal: AbortSignal;
 }
@@ -49,7 +50,7 @@ export class Participants {
   readonly visibility: VisibilityProbe | null;
   readonly availability: AvailabilityProbe | null;
   /** Null without a play and without function workloads. */
-  readonly script: ScriptRun | null;
+  readonly script: ScriptPort | null;
   readonly #options: ParticipantsOptions;
   readonly #clients: ClusterKv[] = [];
   readonly #namesById = new Map<ClientId, string>();
@@ -64,14 +65,12 @@ export class Participants {
       recorder.addRegion(region);
     }
     this.script =
-      options.hasPlay || scenario.workloads.some(({ kind }) => kind === "function")
-        ? new ScriptRun({
-            ...options,
-            hasRealDatabases: options.isolation !== undefined && !scenario.temporaryDatabase,
-            writes: this.writes,
-            open: (request, more) => this.#open(request, { ...more, isOfScript: true }),
-          })
-        : null;
+      options.scripts?.createRun({
+        ...options,
+        hasRealDatabases: options.isolation !== undefined && !scenario.temporaryDatabase,
+        writes: this.writes,
+        open: (request, more) => this.#open(request, { ...more, isOfScript: true }),
+      }) ?? null;
     const names = workloadNamesOf(scenario);
     this.drivers = scenario.workloads.map((workload, i) => {
       const name = names[i] ?? workload.kind;
@@ -97,7 +96,6 @@ export class Participants {
       this.visibility?.prepare(),
       this.availability?.prepare(),
     ]);
-    await this.script?.prepare();
   }
 
   /** Waits until every replica has what a preload or a setup wrote. @throws KvorumError deadline_exceeded */

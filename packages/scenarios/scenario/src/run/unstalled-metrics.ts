@@ -1,13 +1,13 @@
-// What an expectation's metric may have been if a play had not waited for its stalled calls: see script/stalls.ts.
+// What an expectation's metric may have been if a play had not waited for its stalled calls.
 import { sumOf } from "@kvorum/base";
 import { DurationHistogram, type OperationKind } from "@kvorum/measurements";
 import { PERCENTILE_SHARES } from "@kvorum/report";
+import { omittedSamplesOf } from "../analysis/omission.ts";
 import type { Expectation, TimeAboveExpectation } from "../expectation/expectation-schema.ts";
 import { timeAboveQueriesOf } from "../expectation/time-above-queries.ts";
 import { STALL } from "../limits.ts";
 import { IntervalCounts } from "../recording/interval-counts.ts";
 import { lengthOf } from "../recording/time-above-query.ts";
-import { type Omission, omittedSamplesOf } from "../script/stalls.ts";
 import type { Findings } from "./findings.ts";
 
 interface Omitted {
@@ -18,7 +18,7 @@ interface Omitted {
   readonly hasFailed: boolean;
 }
 
-type Run = Pick<Findings, "recorder" | "plan"> & { readonly omissions: readonly Omission[] };
+type Run = Pick<Findings, "recorder" | "plan" | "script">;
 
 /** Undefined if no omitted operation belongs to the metric. */
 export function findUnstalled(expectation: Expectation, measured: number, run: Run): number | undefined {
@@ -63,9 +63,9 @@ export function findUnstalled(expectation: Expectation, measured: number, run: R
 
 function omittedIn(
   { region, phase }: { readonly region: string | undefined; readonly phase: string | undefined },
-  { omissions, recorder }: Run,
+  { script, recorder }: Run,
 ): readonly Omitted[] {
-  return omissions
+  return (script?.omissions ?? [])
     .filter((omission) => region === undefined || omission.region === region)
     .flatMap((omission) =>
       [...omittedSamplesOf(omission)]

@@ -16,8 +16,8 @@ import {
 } from "@kvorum/script-host";
 import type { KvCall, KvObserver } from "@kvorum/sdk";
 import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
-import { INVALID_CALL } from "../recording/function-record.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
+import { INVALID_CALL } from "../recording/run-recorder.ts";
 import { QUEUE_HANDLER } from "../schema/job-names.ts";
 import type { AttemptResult, JobRunner } from "./job-runner.ts";
 import type { MessageLedger } from "./waiting-messages.ts";

@@ -1,22 +1,14 @@
 // Measures when a script's own writes become visible in a region, by polling.
+
 import { KvorumError, type Region } from "@kvorum/base";
 import type { ClusterClock, ClusterKv, ClusterNodeStatus } from "@kvorum/cluster";
 import { parseVersionstampHex } from "@kvorum/keyspace";
-import type { KvEntryMaybe, KvKey } from "@kvorum/sdk";
+import type { KvEntryMaybe } from "@kvorum/sdk";
 import { DELAY_RESOLUTION_SHARE, PROBE_KEY_PART, PROBE_POLL_MS, PROBE_RETRY_MS, PROBE_TIMEOUT_MS } from "../limits.ts";
 import { isAbandoned } from "../recording/abandoned-branches.ts";
 import { epochOf } from "../recording/acknowledged-writes.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
-
-/** Measures when writes become visible in one region. */
-export interface StageProbe {
-  /**
-   * Call it as soon as a write or a delete is acknowledged. It polls `key` with eventual reads, and records the time until the start
-   * of the first that sees this commit or a later one, as the region's `timeToVisibleMs`.
-   * @returns that time in ms; null if the commit was not seen within 10 s plus any deliberate delay, which counts in `probesUnseen`
-   */
-  timeToVisible(key: KvKey, versionstamp: string): Promise<number | null>;
-}
+import type { StageProbe } from "../stage.ts";
 
 interface ProbeParts {
   readonly client: ClusterKv;

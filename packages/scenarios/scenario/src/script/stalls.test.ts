@@ -1,6 +1,7 @@
 import type { Call } from "@kvorum/script-host";
 import { expect, test } from "vitest";
-import { omittedSamplesOf, Stalls } from "./stalls.ts";
+import { omittedSamplesOf } from "../analysis/omission.ts";
+import { Stalls } from "./stalls.ts";
 
 const END_AT_MS = 3000;
 

@@ -1,22 +1,12 @@
 // Finds the samples that a play did not take because it was waiting for a slow call (coordinated omission). A loop that awaits each
 // call meets a stall of a second only once, while users would have met it at their full rate. The missing samples are estimated from
 // the play's usual pace. They never enter a metric: they only tell which verdicts cannot be trusted.
-import { countBefore, type Region } from "@kvorum/base";
-import { medianOf, type OperationKind } from "@kvorum/measurements";
-import type { Call } from "@kvorum/script-host";
-import { STALL } from "../limits.ts";
 
-/** The operations of one kind that a play omitted during one stall: one after each `everyMs`. Times are on the run's clock. */
-export interface Omission {
-  readonly region: Region;
-  readonly kind: OperationKind;
-  readonly fromMs: number;
-  /** Each would have lasted until then. */
-  readonly toMs: number;
-  readonly everyMs: number;
-  /** Whether the call that the play waited for failed. */
-  readonly hasFailed: boolean;
-}
+import { countBefore } from "@kvorum/base";
+import { medianOf } from "@kvorum/measurements";
+import type { Call } from "@kvorum/script-host";
+import type { Omission } from "../analysis/omission.ts";
+import { STALL } from "../limits.ts";
 
 interface Sample {
   readonly fromMs: number;
@@ -50,17 +40,6 @@ export class Stalls {
       ({ region, kind, isMeasured }) => isMeasured || !this.#series.has(`${region} ${kind} true`),
     );
     return stalls.length === 0 ? [] : reported.flatMap((series) => omissionsOf(series, stalls, endAtMs));
-  }
-}
-
-/** The due time and the duration of each omitted operation. */
-export function* omittedSamplesOf({
-  fromMs,
-  toMs,
-  everyMs,
-}: Omission): Generator<{ atMs: number; durationMs: number }> {
-  for (let atMs = fromMs + everyMs; atMs < toMs; atMs += everyMs) {
-    yield { atMs, durationMs: toMs - atMs };
   }
 }
 

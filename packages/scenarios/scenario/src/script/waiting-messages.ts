@@ -1,6 +1,5 @@
 // The queue messages that a script's code enqueued, and that were still waiting when its run ended. A gate that passes does not cover
 // them, so the report names the lines that enqueued them. They are known from the script's own calls, which works in every kind of store.
-import { counted, formatExactMs, sumOf } from "@kvorum/base";
 import type { WaitingMessages } from "@kvorum/report";
 import type { AttemptResult } from "./job-runner.ts";
 
@@ -26,15 +25,6 @@ interface Message {
   result: AttemptResult | undefined;
   hasSucceeded: boolean;
 }
-
-/**
- * A message that has timed out or awaits a retry already counts as failed. A timer may enqueue at any instant, so a message that it sent
- * after the load would make the verdict depend on when the run happened to end. A recurring job always has a next message.
- */
-const UNDECIDED_REASONS: readonly WaitingMessages["reason"][] = ["not_due", "not_delivered", "unfinished"];
-
-const SECOND_MS = 1_000;
-const MINUTE_MS = 60_000;
 
 export class MessageLedger {
   /** By the id of the job. Those that are acknowledged are in that order. */
@@ -130,30 +120,4 @@ function reasonOf(
     return "unfinished";
   }
   return isDueLater ? "not_due" : "not_delivered";
-}
-
-/** The messages that may yet have failed. */
-export function countUndecided(rows: readonly WaitingMessages[]): number {
-  return sumOf(rows, ({ reason, count }) => (UNDECIDED_REASONS.includes(reason) ? count : 0));
-}
-
-export function waitingMessagesWarning({ place, reason, count, dueInMs }: WaitingMessages): string {
-  const isOne = count === 1;
-  const extend = "A play that waits with until() extends the run.";
-  const texts: Readonly<Record<WaitingMessages["reason"], string>> = {
-    not_due: `${isOne ? "it" : "the last"} was due within ${formatRoundedUp(dueInMs ?? 0)}. ${extend}`,
-    not_delivered: `${isOne ? "it was" : "they were"} due, but reached no handler. Check that the application calls listenQueue on that store.`,
-    unfinished: `the handler had not returned. ${extend}`,
-    timed_out: `the handler had not returned within the time limit, which counts as a failure. ${extend}`,
-    awaits_retry: `the handler had failed, and its retry had no result yet. ${extend}`,
-    enqueued_late: `${isOne ? "it was" : "they were"} enqueued after the load, by the teardown or by background code.`,
-    recurring: `a queue handler enqueued ${isOne ? "it" : "them"}, and an earlier message from that line was handled, so no bound counts ${isOne ? "it" : "them"}.`,
-  };
-  const subject = `${counted(count, "queue message")}${place === null ? "" : ` from ${place}`}`;
-  return `${subject} ${isOne ? "was" : "were"} still waiting when the run ended: ${texts[reason]}`;
-}
-
-function formatRoundedUp(durationMs: number): string {
-  const stepMs = durationMs > MINUTE_MS ? MINUTE_MS : SECOND_MS;
-  return formatExactMs(Math.ceil(durationMs / stepMs) * stepMs);
 }

@@ -1,8 +1,10 @@
 // A scenario that a page runs on a live cluster. It gets the mapping and the refusals of `kvorum run --cluster`.
+
 import type { LiveCluster } from "@kvorum/launchers";
 import { loadScenario } from "@kvorum/scenario";
 import { findScenario, isBuiltIn, LIBRARY_DIRECTORY } from "@kvorum/scenario/find";
 import { loadScenarioFile, onTopology, requireCapabilities } from "@kvorum/scenario/loading";
+import { importScripts } from "@kvorum/scenario/scripts";
 import type { PageScenario } from "../controller/scenario-manager.ts";
 
 /**
@@ -12,7 +14,7 @@ import type { PageScenario } from "../controller/scenario-manager.ts";
 export async function loadForCluster(cluster: LiveCluster, text: string): Promise<PageScenario> {
   const scenario = loadScenario(text, "scenario");
   const file = findScenario(LIBRARY_DIRECTORY, scenario.name);
-  const builtIn = isBuiltIn(file) ? await loadScenarioFile(file, "live") : undefined;
+  const builtIn = isBuiltIn(file) ? await loadScenarioFile(file, importScripts, "live") : undefined;
   if (builtIn?.text !== text) {
     return { scenario, notes: [] };
   }
