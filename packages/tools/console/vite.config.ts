@@ -53,7 +53,6 @@ export default defineConfig({
       { find: "../core/to-json-schema.js", replacement: join(STAND_INS, "to-json-schema.ts") },
       { find: /^\.\/waits\.ts$/u, replacement: join(STAND_INS, "waits.ts") },
       { find: "node:util/types", replacement: join(STAND_INS, "util-types.ts") },
-      { find: /^\.\.\/script\/script-run\.ts$/u, replacement: join(STAND_INS, "script-run.ts") },
       { find: /^\.\/observers\/call-site\.ts$/u, replacement: join(STAND_INS, "call-site.ts") },
     ],
   },
