@@ -3,7 +3,7 @@
 import { execFileSync } from "node:child_process";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { createCluster } from "../../packages/simulation/cluster/src/emulated/create-cluster.ts";
+import type { createCluster } from "../../packages/applications/testing/src/emulated/create-cluster.ts";
 
 type Cluster = Awaited<ReturnType<typeof createCluster>>;
 
