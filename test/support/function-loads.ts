@@ -3,7 +3,7 @@
 
 import { createPrng, type Prng } from "@kvorum/base";
 import { defineScenario, type Report, runScenario, type ScenarioKv, type WorkloadFunction } from "@kvorum/scenario";
-import { importScripts } from "@kvorum/scenario/scripts";
+import { importScripts } from "@kvorum/scripts";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology } from "@kvorum/wan";
 

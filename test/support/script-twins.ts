@@ -14,7 +14,7 @@ import {
   type ScenarioKv,
   type Stage,
 } from "@kvorum/scenario";
-import { importScripts } from "@kvorum/scenario/scripts";
+import { importScripts } from "@kvorum/scripts";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology, type TopologyInput } from "@kvorum/wan";
 

@@ -6,7 +6,7 @@ import { partsOfVersionstamp } from "@kvorum/keyspace";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { ReplicaSettings } from "@kvorum/replica";
 import { loadScenario, type Report, runScenario } from "@kvorum/scenario";
-import { importScripts } from "@kvorum/scenario/scripts";
+import { importScripts } from "@kvorum/scripts";
 import { createSimCluster, type SimCluster } from "@kvorum/sim-cluster";
 import type { Topology } from "@kvorum/wan";
 

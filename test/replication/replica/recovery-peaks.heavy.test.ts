@@ -4,7 +4,7 @@
 import { createPrng, mustExist, type Prng } from "@kvorum/base";
 import { seedsOf } from "@kvorum/runtime/testing";
 import { defineScenario, runScenario, type ScenarioInput, type Stage } from "@kvorum/scenario";
-import { importScripts } from "@kvorum/scenario/scripts";
+import { importScripts } from "@kvorum/scripts";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology } from "@kvorum/wan";
 import { expect, test } from "vitest";

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { basename, extname, join } from "node:path";
 import { LIBRARY_DIRECTORY, libraryFiles } from "@kvorum/scenario/find";
 import { loadScenarioFile } from "@kvorum/scenario/loading";
-import { importScripts } from "@kvorum/scenario/scripts";
+import { importScripts } from "@kvorum/scripts";
 import { expect, test } from "vitest";
 
 const SCHEMA_LINE = "# yaml-language-server: $schema=./schema.json";

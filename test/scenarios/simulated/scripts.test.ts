@@ -17,7 +17,7 @@ import {
   type WorkloadFunction,
   withVerdicts,
 } from "@kvorum/scenario";
-import { importScripts } from "@kvorum/scenario/scripts";
+import { importScripts } from "@kvorum/scripts";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";

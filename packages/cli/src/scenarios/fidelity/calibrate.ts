@@ -6,7 +6,7 @@ import { calibrateMachine } from "@kvorum/bench/calibration";
 import { loadTopology, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/runtime/files";
 import { loadScenarioFile } from "@kvorum/scenario/loading";
-import { importScripts } from "@kvorum/scenario/scripts";
+import { importScripts } from "@kvorum/scripts";
 import type { CliContext } from "../../frame/cli-context.ts";
 import { type OutputOptions, runInterruptible } from "../../frame/run-command.ts";
 import { createRunView } from "../run/run-view.ts";

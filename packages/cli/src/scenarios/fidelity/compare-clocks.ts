@@ -7,7 +7,7 @@ import type { Column } from "@kvorum/report/table";
 import { requireOutputDirectory, writeOutputFile } from "@kvorum/runtime/files";
 import { type Fidelity, verifyFidelity, writeReport } from "@kvorum/scenario";
 import { loadScenarioFile, reloaded } from "@kvorum/scenario/loading";
-import { importScripts } from "@kvorum/scenario/scripts";
+import { importScripts } from "@kvorum/scripts";
 import type { CliContext } from "../../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../../frame/run-command.ts";
 import { formatTable } from "../../output/table.ts";

@@ -25,8 +25,8 @@ import {
   requireMeasurable,
   withOverrides,
 } from "@kvorum/scenario/loading";
-import { importScripts } from "@kvorum/scenario/scripts";
 import { isTopologyPath, parseSettings } from "@kvorum/scenario/settings";
+import { importScripts } from "@kvorum/scripts";
 import type { CliContext } from "../../frame/cli-context.ts";
 import { logConsole } from "../../frame/divert-console.ts";
 import { type OutputOptions, runInterruptible } from "../../frame/run-command.ts";

@@ -23,8 +23,8 @@ import {
   writeReport,
 } from "@kvorum/scenario";
 import { loadOnTopology } from "@kvorum/scenario/loading";
-import { importScripts } from "@kvorum/scenario/scripts";
 import { parseSettings } from "@kvorum/scenario/settings";
+import { importScripts } from "@kvorum/scripts";
 import { describeRoundTrips } from "@kvorum/wan";
 import type { CliContext } from "../../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../../frame/run-command.ts";

@@ -12,8 +12,8 @@ import {
   withOverrides,
   withPoint,
 } from "@kvorum/scenario/loading";
-import { hasLoadedPackages, importScripts } from "@kvorum/scenario/scripts";
 import type { Settings } from "@kvorum/scenario/settings";
+import { hasLoadedPackages, importScripts } from "@kvorum/scripts";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import type { Topology } from "@kvorum/wan";
 import { inheritDivertedConsole } from "../../frame/divert-console.ts";

@@ -4,7 +4,7 @@ import { formatExactMs } from "@kvorum/base";
 import { loadTopology } from "@kvorum/cluster";
 import { findScenario } from "@kvorum/scenario/find";
 import { type LoadedScenario, loadOnTopology, shownPath } from "@kvorum/scenario/loading";
-import { importScripts } from "@kvorum/scenario/scripts";
+import { importScripts } from "@kvorum/scripts";
 import { votersOf } from "@kvorum/wan";
 import type { CliContext } from "../../frame/cli-context.ts";
 import type { CommandReport } from "../../frame/run-command.ts";

@@ -5,7 +5,7 @@ import { KvorumError } from "@kvorum/base";
 import { createTestDirectory } from "@kvorum/runtime/testing";
 import { findScenario, LIBRARY_DIRECTORY } from "@kvorum/scenario/find";
 import { loadScenarioFile } from "@kvorum/scenario/loading";
-import { importScripts } from "@kvorum/scenario/scripts";
+import { importScripts } from "@kvorum/scripts";
 import { beforeEach, expect, test } from "vitest";
 import { createTestContext } from "../../testing/test-context.ts";
 import { SCENARIO_TEMPLATES } from "../scenario.ts";

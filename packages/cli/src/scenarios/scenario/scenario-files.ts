@@ -8,7 +8,7 @@ import { formatExactMs, KvorumError, shellWord } from "@kvorum/base";
 import { TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { findScenario, LIBRARY_DIRECTORY, libraryFiles } from "@kvorum/scenario/find";
 import { loadOnTopology, loadScenarioFile, requireMeasurable, shownPath } from "@kvorum/scenario/loading";
-import { importScripts } from "@kvorum/scenario/scripts";
+import { importScripts } from "@kvorum/scripts";
 import type { CliContext } from "../../frame/cli-context.ts";
 import type { CommandReport } from "../../frame/run-command.ts";
 import { loadTopologyOption } from "../../frame/topology-option.ts";

@@ -9,8 +9,8 @@ import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/r
 import type { Report } from "@kvorum/scenario";
 import { findScenario } from "@kvorum/scenario/find";
 import { type LoadedScenario, loadOnTopology, withOverrides } from "@kvorum/scenario/loading";
-import { importScripts } from "@kvorum/scenario/scripts";
 import { magnitudeOf, parseSettings, type Settings, type SettingValue } from "@kvorum/scenario/settings";
+import { importScripts } from "@kvorum/scripts";
 import {
   checkLagPoint,
   countTooCloseToCall,

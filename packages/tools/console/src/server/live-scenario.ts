@@ -4,7 +4,7 @@ import type { LiveCluster } from "@kvorum/launchers";
 import { loadScenario } from "@kvorum/scenario";
 import { findScenario, isBuiltIn, LIBRARY_DIRECTORY } from "@kvorum/scenario/find";
 import { loadScenarioFile, onTopology, requireCapabilities } from "@kvorum/scenario/loading";
-import { importScripts } from "@kvorum/scenario/scripts";
+import { importScripts } from "@kvorum/scripts";
 import type { PageScenario } from "../controller/scenario-manager.ts";
 
 /**

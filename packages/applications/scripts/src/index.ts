@@ -1,0 +1,1 @@
+export { hasLoadedPackages, importScripts } from "./import-scripts.ts";
