@@ -18,7 +18,6 @@ const LONG_FILES = [
   "packages/core/replica/src/shipping/source-follower.ts",
   "packages/node/src/start-node.ts",
   "packages/scenarios/sampling/src/load/backlogs.ts",
-  "packages/scenarios/scenario/src/run/run-scenario.ts",
   "packages/server/storage/src/lmdb/state-store.ts",
   "packages/server/storage/src/testing/state-store-contract.ts",
   "packages/server/transport/src/grpc/grpc-server.slow.test.ts",

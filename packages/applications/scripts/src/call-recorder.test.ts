@@ -33,7 +33,7 @@ test.for([
   const recorded: Call[] = [];
   const calls = new CallRecorder({
     clock: { nowMs: () => 2 },
-    recorder: { originAtMs: 1, record: (call: Call) => recorded.push(call) },
+    recorder: { findLoadMs: () => 1, record: (call: Call) => recorded.push(call) },
     host: { serve: (work: () => unknown) => work() },
   } as unknown as CallRecorderOptions);
   const owner = { ended: new AbortController().signal, fail: () => {}, calls };

@@ -63,8 +63,7 @@ export class CallRecorder implements CallSink {
   /** Adds the call to its region's latencies. It is not an operation. */
   ended(call: Pick<Call, "region" | "kind" | "intendedAtMs" | "endedAtMs" | "code">): void {
     // What precedes the load, such as the start of an application, counts only for durability.
-    const { originAtMs } = this.#options.recorder;
-    if (originAtMs === 0 || call.intendedAtMs < originAtMs || call.code === INVALID_CALL) {
+    if (this.#options.recorder.findLoadMs(call.intendedAtMs) === null || call.code === INVALID_CALL) {
       return;
     }
     this.#options.recorder.record({ ...call, operations: 0 });

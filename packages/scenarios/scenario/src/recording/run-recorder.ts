@@ -81,8 +81,7 @@ export class RunRecorder {
   readonly #total = new Map<Region, RegionRecorder>();
   readonly #byPhase: ReadonlyMap<string, Map<Region, RegionRecorder>>;
   readonly #series = new Map<Region, RegionSeries>();
-  #originAtMs = 0;
-
+  #begunAtMs: number | null = null;
   #delaysMs: ReadonlyMap<string, number> = new Map();
 
   constructor({ phases, bucketMs, hasFunctions }: RunRecorderOptions, queries: readonly TimeAboveQuery[] = []) {
@@ -97,12 +96,17 @@ export class RunRecorder {
 
   /** Marks the start of the load, which times are relative to. */
   begin(originAtMs: number): void {
-    this.#originAtMs = originAtMs;
+    this.#begunAtMs = originAtMs;
   }
 
-  /** By the run's clock, the start of the load. */
+  /** By the run's clock, the start of the load. Until then, times are relative to the clock's own origin. */
   get originAtMs(): number {
-    return this.#originAtMs;
+    return this.#begunAtMs ?? 0;
+  }
+
+  /** A time of the run's clock, since the start of the load; null if the load had not begun by then. */
+  findLoadMs(atMs: number): number | null {
+    return this.#begunAtMs === null || atMs < this.#begunAtMs ? null : atMs - this.#begunAtMs;
   }
 
   /** In the order in which they were first named. */
@@ -169,15 +173,15 @@ export class RunRecorder {
       }
     };
     const { due, ended } = this.seriesOf(region);
-    addTo(due, intendedAtMs - this.#originAtMs);
-    addTo(ended, endedAtMs - this.#originAtMs);
+    addTo(due, intendedAtMs - this.originAtMs);
+    addTo(ended, endedAtMs - this.originAtMs);
   }
 
   /** For the latencies and counts that expectations name. */
   addToMetrics(recording: Recording): void {
     const { region, kind, intendedAtMs, code, operations } = recording;
     const durationMs = durationMsOf(recording);
-    const at = { atMs: intendedAtMs - this.#originAtMs, durationMs: code === null ? durationMs : Infinity };
+    const at = { atMs: intendedAtMs - this.originAtMs, durationMs: code === null ? durationMs : Infinity };
     for (const counts of this.intervalCounts) {
       counts?.add(region, kind, at, counts.query.quantity.kind === "failures" ? operations : 1);
     }
@@ -204,7 +208,7 @@ export class RunRecorder {
 
   probed(region: Region, probe: ProbeResult): void {
     this.listener?.onProbe(region, probe);
-    const at = { atMs: probe.ackedAtMs - this.#originAtMs, durationMs: probe.atMs - probe.ackedAtMs };
+    const at = { atMs: probe.ackedAtMs - this.originAtMs, durationMs: probe.atMs - probe.ackedAtMs };
     this.operationTimes.addLatency(region, "timeToVisible", at);
     for (const recorder of this.#recordersOf(region, probe.ackedAtMs)) {
       recorder.recordProbe(probe.atMs - probe.ackedAtMs, probe.isVisible, this.delayMsAt(probe.datacenter));
@@ -234,7 +238,7 @@ export class RunRecorder {
 
   /** The last phase also has what a script starts after its end. Undefined before the load. */
   phaseAt(atMs: number): RecordedPhase | undefined {
-    return this.#phases.findLast(({ fromMs }) => fromMs <= atMs - this.#originAtMs);
+    return this.#phases.findLast(({ fromMs }) => fromMs <= atMs - this.originAtMs);
   }
 
   /** The recorders of the phase at that time and of the whole run; none during warm-up. */

@@ -21,7 +21,7 @@ export interface LiveRegion {
 
 export interface Progress {
   readonly step: RunStep;
-  /** The phase that the load is in; empty before and after. */
+  /** The phase that the load is in; empty before the load. */
   readonly phase: string;
   /** Of the whole run, 0..1, never decreasing. */
   readonly fraction: number;
