@@ -60,7 +60,9 @@ function checkState(
 
 function checkReplicas({ operations }: CommittedHistory, builder: VerdictBuilder): void {
   const highest = new Map<string, { readonly versionstamp: string; readonly owner: CompletedOperation }>();
-  const reads = operations.filter(({ provenance, outcome }) => provenance !== null && outcome === "ok");
+  const reads = operations.filter(
+    ({ provenance, outcome }) => provenance !== null && provenance.incarnation !== null && outcome === "ok",
+  );
   const floors = new Map<CompletedOperation, CompletedOperation>();
   sweepInRealTime(reads, {
     invoked: (operation) => {

@@ -141,7 +141,7 @@ test("consistent prefix: a long fork is two replicas that show two writes in dif
 });
 
 test("consistent prefix: one incarnation of a replica never goes backwards", () => {
-  const read = (ms: readonly [number, number], at: number, incarnation = 0): Line => ({
+  const read = (ms: readonly [number, number], at: number, incarnation: number | null = 0): Line => ({
     ...eventual(`a${at}`, ms),
     saw: { x: ["1", 1] },
     at,
@@ -150,6 +150,7 @@ test("consistent prefix: one incarnation of a replica never goes backwards", () 
   expect(prefix([read([0, 10], 2), read([20, 30], 1)])[0]).toMatch(/r-a#0 went backwards/);
   expect(prefix([read([0, 10], 2), read([5, 30], 1)])).toEqual([]);
   expect(prefix([read([0, 10], 2), read([20, 30], 1, 1)])).toEqual([]);
+  expect(prefix([read([0, 10], 2, null), read([20, 30], 1, null)])).toEqual([]);
 });
 
 test("consistent prefix: each lineage has its own states", () => {

@@ -55,7 +55,7 @@ const OPTIONAL_FIELDS: Shape = {
   provenance: recordOf({
     region: isText,
     datacenter: isText,
-    incarnation: isCount,
+    incarnation: (value) => value === null || isCount(value),
     versionstamp: isVersionstamp,
     ageMs: isDurationOrNull,
   }),

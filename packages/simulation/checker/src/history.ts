@@ -43,8 +43,8 @@ export interface CommitIdRecord {
 export interface ProvenanceRecord {
   readonly region: string;
   readonly datacenter: string;
-  /** Incremented whenever the replica loses its disk: its state is monotonic only within one incarnation. */
-  readonly incarnation: number;
+  /** Incremented whenever the replica loses its disk: its state is monotonic only within one incarnation. Null if unknown. */
+  readonly incarnation: number | null;
   /** The applied versionstamp that the read was served at: 20 hex digits. */
   readonly versionstamp: string;
   /** The staleness that the replica reported; null if unknown. */

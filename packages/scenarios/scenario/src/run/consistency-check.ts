@@ -31,8 +31,10 @@ export class ConsistencyCheck {
   #unknownOutcomes = 0;
   /** Commit ids, by process. */
   readonly #inFlight = new Map<string, string>();
-  /** Commits that timed out, by id, and their versionstamp once they were found in the log. */
-  readonly #timedOut = new Map<string, string | null>();
+  /** The ids of the commits that timed out. */
+  readonly #timedOut = new Set<string>();
+  /** The versionstamps of those that are in the log, by id. */
+  readonly #logged = new Map<string, string>();
   /** A commit that the SDK rejects for a full queue gets no sequence number, so that the later recorded ids are wrong. */
   #areIdsExact = true;
 
@@ -90,7 +92,7 @@ export class ConsistencyCheck {
     if (commitId !== undefined) {
       this.#inFlight.set(process, commitIdToText(commitId));
     } else if (id !== undefined && (type === "info" || NOT_APPLIED_CODES.includes(error))) {
-      this.#timedOut.set(id, null);
+      this.#timedOut.add(id);
     }
   }
 
@@ -101,8 +103,8 @@ export class ConsistencyCheck {
       const floor = Math.max(floors.get(clientId) ?? 0, finishedBelow);
       floors.set(clientId, floor);
       const id = commitIdToText({ clientId: clientId ?? "", sequence });
-      if (sequence >= floor && this.#timedOut.get(id) === null) {
-        this.#timedOut.set(id, versionstamp);
+      if (sequence >= floor && this.#timedOut.has(id) && !this.#logged.has(id)) {
+        this.#logged.set(id, versionstamp);
       }
     }
   }
@@ -113,9 +115,12 @@ export class ConsistencyCheck {
       return operation;
     }
     const id = commitIdToText(commitId);
-    const versionstamp = this.#timedOut.get(id);
-    if (versionstamp == null) {
-      return versionstamp === null ? { ...operation, outcome: "refused" } : operation;
+    if (!this.#timedOut.has(id)) {
+      return operation;
+    }
+    const versionstamp = this.#logged.get(id);
+    if (versionstamp === undefined) {
+      return { ...operation, outcome: "refused" };
     }
     if (outcome === "refused") {
       rejectedButLogged.add(`a commit of ${process} failed with ${error}, but the log has it at ${versionstamp}`);
@@ -127,7 +132,7 @@ export class ConsistencyCheck {
 
   /** Reads must not go backwards within one process. The adversary holds eventual reads behind the others. */
   #withIncarnation(operation: CompletedOperation, { monitor, hasAdversary }: CheckedRun): CompletedOperation {
-    const { provenance, invokedAtNs, completedAtNs, level, id } = operation;
+    const { provenance, invokedAtNs, completedAtNs, level } = operation;
     if (provenance === null) {
       return operation;
     }
@@ -137,9 +142,7 @@ export class ConsistencyCheck {
     };
     const known =
       hasAdversary && level !== "strong" ? undefined : monitor.findIncarnation(provenance.datacenter, interval);
-    // No other operation has this number, so the checker compares the operation with none of its replica.
-    const unknown = -1 - id;
-    return { ...operation, provenance: { ...provenance, incarnation: known ?? unknown } };
+    return { ...operation, provenance: { ...provenance, incarnation: known ?? null } };
   }
 }
 

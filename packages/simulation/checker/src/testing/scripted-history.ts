@@ -32,7 +32,7 @@ interface ReadLine extends LineBase {
   readonly at?: number;
   readonly epoch?: number;
   readonly datacenter?: string;
-  readonly incarnation?: number;
+  readonly incarnation?: number | null;
 }
 
 interface CommitLine extends LineBase {
@@ -107,11 +107,11 @@ function readEvents(line: ReadLine): readonly HistoryEvent[] {
   return [invocation, completion];
 }
 
-function provenanceOf({ epoch, datacenter, incarnation, ageMs = null }: ReadLine, index: number) {
+function provenanceOf({ epoch, datacenter, incarnation = 0, ageMs = null }: ReadLine, index: number) {
   return {
     region: "r",
     datacenter: datacenter ?? "r-a",
-    incarnation: incarnation ?? 0,
+    incarnation,
     versionstamp: versionstampOf(index, epoch),
     ageMs,
   };
