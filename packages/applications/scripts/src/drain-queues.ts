@@ -17,7 +17,9 @@ export async function drainQueues(
   let timeoutMs = graceMs;
   for (;;) {
     await clock.sleepUntil(clock.nowMs() + QUEUE_IDLE_MS, signal);
-    const isBusy = pending.map((it) => it.takeHandlerActivity()).includes(true);
+    // Taking the activity resets it, so it is taken from all of them.
+    const activities = pending.map((it) => it.takeHandlerActivity());
+    const isBusy = activities.includes(true);
     const { awaitsRetry, awaitsDelayedRetry } = jobs;
     if (signal.aborted || !(isBusy || awaitsRetry || awaitsDelayedRetry)) {
       return [];
