@@ -1,9 +1,11 @@
 // A gate and the rest of its report agree, and a gate that can have no result is refused. The oracles are the drawn fault, and the run itself.
-import { createPrng } from "@kvorum/base";
+
+import { createPrng, KvorumError } from "@kvorum/base";
 import { REGION_METRICS, renderReportPage } from "@kvorum/report";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology } from "@kvorum/wan";
 import { expect, test } from "vitest";
+import { findExpected } from "../expectation/find-expected.ts";
 import { runScenario } from "../run/run-scenario.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import type { LoadedScenario } from "./load-scenario-file.ts";
@@ -70,12 +72,22 @@ const ACTIONS = [
   "list",
 ];
 
-test.for([
-  ...ACTIONS.map((action) => ({ kind: "kv", keys, mix: { [action]: 100 } })),
-  { kind: "kv", keys, mix: { list: 100 }, listConsistency: "strong" },
-  ...["bank", "counter", "database", "expiry", "queue", "register", "watch"].map((kind) => ({ kind })),
-  { kind: "traveller", itinerary: [EU, ASIA] },
-])("gates: beside %j, only an expectation without a result is refused", async (workload) => {
+// With each workload, the metrics that it lacks here, and that are not refused, since only the settings of a kv workload are examined.
+test.for<[Record<string, unknown>, string[]]>([
+  ...ACTIONS.map((action): [Record<string, unknown>, string[]] => [{ kind: "kv", keys, mix: { [action]: 100 } }, []]),
+  [{ kind: "kv", keys, mix: { list: 100 }, listConsistency: "strong" }, []],
+  [{ kind: "bank" }, ["strongReadMs", "sessionReadMs", "boundedReadMs"]],
+  [{ kind: "counter" }, ["transactionMs", "staleReads.percent"]],
+  [{ kind: "database" }, ["staleReads.percent"]],
+  [{ kind: "expiry" }, ["staleReads.percent"]],
+  [{ kind: "queue" }, ["staleReads.percent"]],
+  [{ kind: "register" }, ["eventualReadMs"]],
+  [{ kind: "watch" }, ["writeMs", "staleReads.percent"]],
+  [
+    { kind: "traveller", itinerary: [EU, ASIA] },
+    ["strongReadMs", "boundedReadMs", "eventualReadMs", "staleReads.percent"],
+  ],
+])("gates: beside %j, an expectation is refused if it has no result, except for %j", async ([workload, tolerated]) => {
   const expectations = [
     ...REGION_METRICS.filter(({ measuredBy, name }) => measuredBy !== "probe" && !name.startsWith("stale")).flatMap(
       ({ name, measuredBy }) =>
@@ -92,14 +104,18 @@ test.for([
   ].map((it) => ({ ...it, below: 99 }));
   const workloads = [{ ...workload, clientRegion: ASIA, ratePerSecond: 10 }];
   const scenario = loadScenario(JSON.stringify({ name: "gate", duration: "3s", workloads, expectations }));
-  const { checks } = await run(scenario);
-  for (const [i, expectation] of scenario.expectations.entries()) {
-    const loaded = { file: "gate.yaml", scenario: { ...scenario, expectations: [expectation] }, topology, play: null };
-    const load = () => requireMeasurable(loaded as unknown as LoadedScenario);
-    if (checks[i]?.detail !== "nothing was measured") {
-      expect(load, checks[i]?.name).not.toThrow();
-    } else if (workload.kind === "kv") {
-      expect(load, checks[i]?.name).toThrow("can never be measured");
-    }
-  }
+  const report = await run(scenario);
+  const refused = scenario.expectations.filter((it) => isRefused({ ...scenario, expectations: [it] }));
+  const withoutResult = scenario.expectations.filter((it) => findExpected(it, report) === undefined);
+  expect(refused).toEqual(withoutResult.filter(({ metric }) => !tolerated.includes(metric)));
 });
+
+function isRefused(scenario: Scenario): boolean {
+  try {
+    requireMeasurable({ file: "gate.yaml", scenario, topology, play: null } as LoadedScenario);
+    return false;
+  } catch (thrown) {
+    expect(KvorumError.from(thrown).code).toBe("invalid_config");
+    return true;
+  }
+}
