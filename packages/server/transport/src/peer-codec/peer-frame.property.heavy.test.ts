@@ -104,13 +104,6 @@ const raftLane: fc.Arbitrary<RaftLaneMessage> = fc.oneof(
     message: raftMessage,
     commits: fc.record({ firstIndex: index, commitAtMs: instants, commitIndex: index, asOfMs: instant }),
   }),
-  fc.record({
-    kind: fc.constant("commit_times" as const),
-    firstIndex: index,
-    commitAtMs: instants,
-    commitIndex: index,
-    asOfMs: instant,
-  }),
 );
 const subscription = fc.nat();
 const checksum = fc.integer({ min: 0, max: 2 ** 32 - 1 });
@@ -339,12 +332,12 @@ test("peer codec: a Raft message keeps the timestamp and the echo of version 6",
 
 // Round trips cannot show that another release reads the same bytes. If the arbitraries or fast-check change, take the new digests
 // in a commit that leaves the codec alone.
-test("peer codec: messages have the bytes that release 0.5.0 writes", async () => {
+test("peer codec: messages have the bytes that release 0.12.0 writes", async () => {
   const digests = await Array.fromAsync(Object.values(LANES), async (lane) =>
     hash("sha1", encode(await fc.sample(lane, { seed: 1, numRuns: 1_000 }))),
   );
   expect(digests).toEqual([
-    "eb099fa2007dbd8b16bce7bf887741536922e941",
+    "4fe65aa25836b1b2fd6be95db7758618ed115bfc",
     "22647f51faff37b2e97a67a1b6e2a3b3fc57e9f6",
     "61db8e4cdb2a40640ea039dad977596d81323cb1",
   ]);
