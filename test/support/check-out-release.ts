@@ -17,8 +17,6 @@ export function checkOutRelease(commit: string, directory: string): string {
   execFileSync("git", ["archive", "--output", archive, commit, "packages", "proto", "package.json"], { cwd: ROOT });
   execFileSync("tar", ["-xf", archive, "-C", checkout]);
   symlinkSync(join(ROOT, "node_modules"), join(directory, "node_modules"));
-  // The library's earlier name.
-  symlinkSync(join(ROOT, "node_modules/@prometheus-io/client"), join(checkout, "node_modules/prom-client"));
   for (const path of globSync("packages/{*,*/*}/package.json", { cwd: checkout }).map(dirname)) {
     const { name } = JSON.parse(readFileSync(join(checkout, path, "package.json"), "utf8"));
     symlinkSync(join(checkout, path), join(checkout, "node_modules", name));

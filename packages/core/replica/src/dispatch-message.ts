@@ -26,7 +26,6 @@ export function dispatchMessage(loop: Loop, { from, message }: Received, now: In
       parts.messages.partOfMessage(from, message, now);
       break;
     case "raft":
-    case "commit_times":
       parts.messages.fromVoter(from, message, now);
       break;
     case "lease_request":

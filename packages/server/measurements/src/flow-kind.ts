@@ -8,7 +8,6 @@ import type { PeerMessage } from "@kvorum/replica";
 export type FlowKind = "append" | "ship" | "request" | "answer" | "heartbeat" | "other";
 
 const OF_PEERS: Readonly<Record<Exclude<PeerMessage["kind"], "raft" | "ship_entries">, FlowKind>> = {
-  commit_times: "heartbeat",
   lease_request: "heartbeat",
   lease_grant: "heartbeat",
   epoch_claim: "other",

@@ -15,8 +15,6 @@ export const SESSION_RECEIPTS_KEY = "kvorum-session-receipts";
 /** The datacenter and cluster that open a Replication lane (replication.proto). */
 export const DATACENTER_KEY = "kvorum-datacenter";
 export const CLUSTER_KEY = "kvorum-cluster";
-/** Says that this end of a lane accepts fragmented frames. Only release 0.11.0 still asks. */
-export const FRAME_PARTS_KEY = "kvorum-frame-parts";
 
 /** "Bearer TOKEN", as in HTTP. */
 export const AUTHORIZATION_KEY = "authorization";

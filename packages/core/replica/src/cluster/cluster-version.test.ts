@@ -3,11 +3,16 @@ import { clusterVersionOf, encodePayload } from "@kvorum/kv";
 import { expect, test } from "vitest";
 import { ClusterVersion } from "./cluster-version.ts";
 
-/** What a leader concludes from the members' versions, of which undefined is not reached, and what its entries then record. */
+/**
+ * What a leader concludes from the members' versions, of which undefined is not reached, and what its entries then record.
+ * The previous release has version 7, whose log differs.
+ */
 function lead(versions: Readonly<Record<string, number | undefined>>, loggedVersion: number) {
-  const version = new ClusterVersion((datacenter) => versions[datacenter], { event() {} });
+  let current = 7;
+  const observer = { event: (_: string, fields: { version: number }) => (current = fields.version) };
+  const version = new ClusterVersion((datacenter) => versions[datacenter], observer, current);
   version.update({ voters: Object.keys(versions).map(parseDatacenterId), outgoing: [], learners: [] }, loggedVersion);
-  return { current: version.current, logged: clusterVersionOf(encodePayload([Uint8Array.of(1)], version.toLog)) };
+  return { current, logged: clusterVersionOf(encodePayload([Uint8Array.of(1)], version.toLog)) };
 }
 
 test("ClusterVersion: a leader that restarts while a member is down keeps the version that all had reached", () => {

@@ -44,7 +44,7 @@ interface PeerReportsOptions {
   readonly clock: Pick<Clock, "now">;
 }
 
-/** Above the ids of link measurements, and below those that protocol version 1 reserves. */
+/** Above the ids of link measurements. Release 0.12.0 reserves the ids from 2^40. */
 const PING_ID_MIN = 2 ** 32;
 
 export class PeerReports {

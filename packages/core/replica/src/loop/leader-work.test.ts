@@ -22,7 +22,7 @@ function workWithDueTake() {
       propose: () => undefined,
       takesWakeAtMs: () => NOW,
     },
-    clusterVersion: { current: 8, toLog: 8 },
+    clusterVersion: { toLog: 8 },
   } as unknown as LeaderWorkOptions;
   const role = { term: createTerm(1), leaderTimeMs: 0 } as unknown as VoterRole;
   const view: LeaderView = { self, isLeader: true, mayServe: true, leader: self, guesses: [] };

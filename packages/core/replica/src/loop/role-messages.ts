@@ -77,7 +77,6 @@ export interface RoleMessagesOptions {
   readonly appliedIndex: () => LogIndex;
 }
 
-type Raft = Extract<RaftLaneMessage, { kind: "raft" }>;
 /** A source's responses to a pull. */
 type SourceAnswer = Extract<
   ShipLaneMessage,
@@ -92,7 +91,7 @@ export class RoleMessages {
    * message. Dropping it would cost an election timeout: in a new region with two voters both must vote, and one has
    * only just learned of the epoch.
    */
-  #held: { readonly from: DatacenterId; readonly message: Raft; readonly untilMs: InstantMs } | null = null;
+  #held: { readonly from: DatacenterId; readonly message: RaftLaneMessage; readonly untilMs: InstantMs } | null = null;
 
   constructor(options: RoleMessagesOptions) {
     this.#options = options;
@@ -117,13 +116,6 @@ export class RoleMessages {
   fromVoter(from: DatacenterId, message: RaftLaneMessage, now: InstantMs): void {
     const { roles, announcements, participation } = this.#options;
     const { role } = roles;
-    if (message.kind === "commit_times") {
-      // Commit times are by index: a former leader's refer to other entries.
-      if (role.kind === "voter" && role.leader === from) {
-        role.learnCommitTimes(message);
-      }
-      return;
-    }
     announcements.heard(from, message.epoch, now);
     if (message.epoch > role.epoch || (message.epoch === role.epoch && !participation.acceptsRaftMessages)) {
       this.hold(from, message, now);
@@ -137,7 +129,7 @@ export class RoleMessages {
     }
   }
 
-  #stepVoter(role: VoterRole, { message, commits, askedAtMs, age }: Raft, now: InstantMs): void {
+  #stepVoter(role: VoterRole, { message, commits, askedAtMs, age }: RaftLaneMessage, now: InstantMs): void {
     const leaderBefore = role.leader;
     if (message.kind !== "append" || this.#quota.takes(message)) {
       role.step(message, now);
@@ -171,7 +163,7 @@ export class RoleMessages {
   }
 
   /** Buffers a vote request, for a limited time, until it can be answered. */
-  hold(from: DatacenterId, message: Raft, now: InstantMs): void {
+  hold(from: DatacenterId, message: RaftLaneMessage, now: InstantMs): void {
     if (message.message.kind === "vote_request") {
       this.#held = { from, message, untilMs: addMs(now, VOTE_REQUEST_HELD_MS_MAX) };
     }

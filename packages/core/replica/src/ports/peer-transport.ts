@@ -19,19 +19,16 @@ export interface CommitReport {
 export type AgeEcho = Pick<ShippedEntries, "echoMs" | "completeAgeMs">;
 
 /** Traffic between voters. A message from another epoch is not passed to Raft. */
-export type RaftLaneMessage =
-  | {
-      readonly kind: "raft";
-      readonly epoch: Epoch;
-      readonly message: RaftMessage;
-      readonly commits?: CommitReport;
-      /** A follower's timestamp. Since protocol version 6, like `age`. */
-      readonly askedAtMs?: InstantMs;
-      /** The leader's echo of it, for the commit index of `commits`. */
-      readonly age?: AgeEcho;
-    }
-  /** Protocol version 1 sends the report as a separate message. */
-  | ({ readonly kind: "commit_times" } & CommitReport);
+export interface RaftLaneMessage {
+  readonly kind: "raft";
+  readonly epoch: Epoch;
+  readonly message: RaftMessage;
+  readonly commits?: CommitReport;
+  /** A follower's timestamp. */
+  readonly askedAtMs?: InstantMs;
+  /** The leader's echo of it, for the commit index of `commits`. */
+  readonly age?: AgeEcho;
+}
 
 /** Where each epoch of the log begins, ascending; the first is epoch 0 from index 1. The last one is the current epoch. */
 export type Lineage = readonly { readonly epoch: Epoch; readonly startIndex: LogIndex }[];
@@ -58,10 +55,10 @@ export interface PeerHeartbeat {
   readonly isDiskFull: boolean;
   /** The sender's disk is full, but has space for deletes. */
   readonly acceptsDeletes: boolean;
-  /** Nothing reads from the sender, so it may get entries in batches. False before protocol version 3. */
+  /** Nothing reads from the sender, so it may get entries in batches. */
   readonly acceptsBatches: boolean;
-  /** The sender's wall clock; null from protocol version 1. */
-  readonly wallAtMs: WallMs | null;
+  /** The sender's wall clock. */
+  readonly wallAtMs: WallMs;
 }
 
 /** Region lease, epoch claims and heartbeats; they travel on the raft lane, also to and from learners. */

@@ -11,7 +11,7 @@ export interface PeerFrame {
   readonly packed: Buffer;
   /** sender's monotonic clock */
   readonly sentAtMs: number;
-  /** The frame continues in the next message of the stream. Only sent to peers that advertise reassembly with `kvorum-frame-parts` in call or initial metadata. */
+  /** The frame continues in the next message of the stream. */
   readonly unfinished: boolean;
   /** In place of messages, and not delayed: the sender's use of an emulated bandwidth that the receiver shares. Encoded by packages/server/transport. */
   readonly sharedUse?: Buffer;

@@ -1,5 +1,6 @@
 import { Metadata } from "@grpc/grpc-js";
-import { createInstantMs, createLogIndex } from "@kvorum/base";
+import { createInstantMs } from "@kvorum/base";
+import type { PeerMessage } from "@kvorum/replica";
 import { expect, test } from "vitest";
 import { byOwnClock, clockOriginMs, clockShiftMs, setClockOrigin } from "./peer-clock.ts";
 
@@ -14,12 +15,10 @@ test("peer clock: no shift on one machine or without metadata, and an hour for a
 
 test("peer clock: unknown timestamps stay unknown, and none is in the future", () => {
   const told = {
-    kind: "commit_times",
-    firstIndex: createLogIndex(1),
-    commitIndex: createLogIndex(2),
+    kind: "ship_entries",
     commitAtMs: [Number.NaN, 10].map(createInstantMs),
     asOfMs: createInstantMs(90),
-  } as const;
+  } as unknown as PeerMessage;
   expect(byOwnClock(told, 1_000, createInstantMs(1_050))).toMatchObject({
     commitAtMs: [Number.NaN, 1_010],
     asOfMs: 1_050,

@@ -16,7 +16,7 @@ import { clockOriginMs, clockShiftMs, setClockOrigin } from "./peer-clock.ts";
 import { type AcceptedLane, GrpcPeerTransport } from "./peer-transport.ts";
 
 const CLUSTER = "test";
-const UPGRADE_STEP = /before 0\.11\.0; stop every node, upgrade them all, and start them/;
+const UPGRADE_STEP = /before 0\.12\.0; stop every node, upgrade them all, and start them/;
 
 interface RunningProcess {
   readonly server: GrpcServer;
@@ -149,7 +149,7 @@ test("gRPC peer transport: a caller that is from another cluster or is not a pee
   transport.close();
 });
 
-test("gRPC peer transport: a caller before 0.11.0 is refused with the upgrade step, and one of 0.11.0 is accepted", async () => {
+test("gRPC peer transport: a caller before 0.12.0 is refused with the upgrade step, and one of 0.12.0 is accepted", async () => {
   await using world = createGrpcWorld();
   const transport = await world.start(B);
   const open = (version: number): void => {
@@ -160,20 +160,20 @@ test("gRPC peer transport: a caller before 0.11.0 is refused with the upgrade st
     });
     transport.accept({ cluster: CLUSTER, datacenter: A }, "raft", call as unknown as AcceptedLane);
   };
-  for (const version of [1, 6]) {
+  for (const version of [1, 7]) {
     expect(() => open(version)).toThrow(UPGRADE_STEP);
   }
   expect(transport.findVersion(A)).toBeUndefined();
-  open(7);
-  expect(transport.findVersion(A)).toBe(7);
+  open(8);
+  expect(transport.findVersion(A)).toBe(8);
 });
 
-test("gRPC peer transport: a dialed peer before 0.11.0 gets no message, and is reported with the upgrade step", async () => {
+test("gRPC peer transport: a dialed peer before 0.12.0 gets no message, and is reported with the upgrade step", async () => {
   await using world = createGrpcWorld();
   const old = await world.start(B);
   const accept = old.accept.bind(old);
   vi.spyOn(old, "accept").mockImplementation((caller, lane, call) => {
-    call.sendMetadata(metadataOf(6));
+    call.sendMetadata(metadataOf(7));
     accept(caller, lane, call);
   });
   const unreached = Promise.withResolvers<string>();

@@ -54,7 +54,7 @@ export function dataBytes(message: PeerMessage): number {
   }
 }
 
-export function instantsBytes({ commitAtMs }: { readonly commitAtMs: readonly InstantMs[] }): number {
+function instantsBytes({ commitAtMs }: { readonly commitAtMs: readonly InstantMs[] }): number {
   return INSTANT_BYTES * commitAtMs.length;
 }
 

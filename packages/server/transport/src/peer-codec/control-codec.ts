@@ -1,23 +1,12 @@
 // The layouts of region lease, epoch claim and heartbeat messages. They share the raft lane with consensus messages, whose
 // codes are below 20, so the first byte selects the codec.
 import { createWallMs, parseDatacenterId } from "@kvorum/base";
-import type { ControlMessage, PeerHeartbeat } from "@kvorum/replica";
+import type { ControlMessage } from "@kvorum/replica";
 import { checked, epoch, flag, float, index, lineage, nullable, statement, text, varint } from "./fields.ts";
 import { type Layout, list, record, union, variant } from "./layout.ts";
 
 /** The lowest code of a control message. */
 export const CONTROL_KIND_FIRST = 20;
-
-/** Defaults for the fields that protocol version 1 lacks. */
-export const EMPTY_HEARTBEAT = {
-  kind: "heartbeat",
-  digest: null,
-  announcement: null,
-  isDiskFull: false,
-  acceptsDeletes: false,
-  acceptsBatches: false,
-  wallAtMs: null,
-} as const satisfies PeerHeartbeat;
 
 /** An infinite or NaN duration would never expire when compared with a clock. */
 const duration = checked(float, (ms, reader) =>
@@ -30,12 +19,10 @@ const digest = record({ epoch, statement });
 const heartbeat = {
   isDiskFull: flag,
   acceptsDeletes: flag,
-  wallAtMs: nullable(checked(duration, createWallMs)),
+  wallAtMs: checked(nullable(duration), (ms, reader) => createWallMs(ms ?? reader.fail("a heartbeat without a time"))),
   announcement: nullable(record(announcement)),
   digest: nullable(digest),
 };
-const { digest: _noDigest, ...withoutDigest } = EMPTY_HEARTBEAT;
-const onlyDigest = variant(26, withoutDigest, { digest });
 
 export const control: Layout<ControlMessage> = union("control message", [
   variant(CONTROL_KIND_FIRST, { kind: "lease_request" }, { ...lease, durationMs: duration }),
@@ -44,8 +31,7 @@ export const control: Layout<ControlMessage> = union("control message", [
   variant(23, { kind: "epoch_promise" }, { ...claim, logEpoch: epoch, lastIndex: index, leaseRemainingMs: duration }),
   variant(24, { kind: "epoch_refused" }, { ...claim, promised: epoch, lastIndex: index }),
   variant(25, { kind: "epoch_notice" }, announcement),
-  { ...onlyDigest, matches: (it: PeerHeartbeat) => it.digest !== null && onlyDigest.matches(it as never) },
-  // Since protocol versions 2 and 3.
+  // Code 26 was the heartbeat of protocol version 1.
   variant(27, { kind: "heartbeat", acceptsBatches: false as boolean }, heartbeat),
   variant(28, { kind: "heartbeat", acceptsBatches: true }, heartbeat),
 ]);

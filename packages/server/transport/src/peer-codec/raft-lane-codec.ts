@@ -13,10 +13,9 @@ export interface Ends {
 
 type OnWire<Message> = Message extends unknown ? Omit<Message, keyof Ends> & { readonly epoch: Epoch } : never;
 
-const COMMIT_TIMES = 0;
-/** Since protocol version 2: a commit report, then a Raft message. */
+/** A commit report, then a Raft message. */
 const WITH_COMMITS = 13;
-/** Since protocol version 6: a follower's timestamp or the leader's echo, then the rest of the message. */
+/** A follower's timestamp or the leader's echo, then the rest of the message. */
 const WITH_TIMESTAMP = 14;
 const WITH_AGE = 15;
 
@@ -52,30 +51,24 @@ const consensus: Union<OnWire<RaftMessage>> = union("raft message", [
 ]);
 
 export function writeRaftMessage(writer: ByteWriter, sent: RaftLaneMessage): void {
-  if (sent.kind === "raft" && sent.askedAtMs !== undefined) {
+  if (sent.askedAtMs !== undefined) {
     writer.uint8(WITH_TIMESTAMP);
     instant.write(writer, sent.askedAtMs);
   }
-  if (sent.kind === "raft" && sent.age !== undefined) {
+  if (sent.age !== undefined) {
     writer.uint8(WITH_AGE);
     ageEcho.write(writer, sent.age);
   }
-  const commits = sent.kind === "raft" ? sent.commits : sent;
-  if (commits !== undefined) {
-    writer.uint8(sent.kind === "raft" ? WITH_COMMITS : COMMIT_TIMES);
-    commitReport.write(writer, commits);
+  if (sent.commits !== undefined) {
+    writer.uint8(WITH_COMMITS);
+    commitReport.write(writer, sent.commits);
   }
-  if (sent.kind === "raft") {
-    consensus.write(writer, { epoch: sent.epoch, ...sent.message });
-  }
+  consensus.write(writer, { epoch: sent.epoch, ...sent.message });
 }
 
 /** @throws KvorumError data_corrupt — malformed */
 export function readRaftMessage(reader: ByteReader, { from, to }: Ends): RaftLaneMessage {
   let code = reader.uint8();
-  if (code === COMMIT_TIMES) {
-    return { kind: "commit_times", ...commitReport.read(reader) };
-  }
   const parts: { askedAtMs?: InstantMs; age?: AgeEcho; commits?: CommitReport } = {};
   if (code === WITH_TIMESTAMP) {
     parts.askedAtMs = instant.read(reader);
