@@ -9,7 +9,7 @@ import { type ArchiveReport, archiveReportsPath, saveArchiveReports } from "@kvo
 import { z } from "zod";
 import { ARCHIVE_DESTINATIONS_MAX, ARCHIVE_SAVE_INTERVAL_MS } from "./limits.ts";
 
-/** An archiver of release 0.3 does not name its destination. */
+/** The report that release 0.3 stored has no destination. */
 const UNNAMED = "unnamed";
 
 const reportSchema = z.object({
@@ -58,15 +58,14 @@ export class ArchiveProgress {
   }
 
   /** @throws KvorumError resource_exhausted — too many destinations */
-  record({ destination: named, index, restorableAtMs, problem }: Omit<ArchivePosition, "history" | "isRetired">): void {
-    const destination = named || UNNAMED;
+  record({ destination, index, restorableAtMs, problem }: Omit<ArchivePosition, "history" | "isRetired">): void {
     const isNew = !this.#reports.has(destination);
     if (isNew && this.#reports.size >= ARCHIVE_DESTINATIONS_MAX) {
       const found = `cannot track the archive ${destination}: the node already has ${ARCHIVE_DESTINATIONS_MAX}`;
       throw new KvorumError("resource_exhausted", found, { remedy: "remove unused ones with kvorum archive retire" });
     }
     if (isNew) {
-      // The archiver was upgraded. One that was not will report again.
+      // That report was of this archiver, before its upgrade.
       this.#reports.delete(UNNAMED);
     }
     this.#reports.set(destination, { destination, index, restorableAtMs, problem, reportedAtMs: Date.now() });

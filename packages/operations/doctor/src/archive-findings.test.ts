@@ -6,7 +6,7 @@ const HEALTHY = { destination: "a", ageMs: 62_000, silenceMs: 500, problem: "" }
 
 function findingsFor(...nodes: Partial<ArchiveStatus>[][]) {
   const statuses = nodes.map((reports) => ({
-    runtime: { archiveAgeMs: 0, archives: reports.map((one) => ({ ...HEALTHY, ...one })) },
+    runtime: { archives: reports.map((one) => ({ ...HEALTHY, ...one })) },
   }));
   return archiveFindings({ statuses, clusterFlag: "" });
 }
@@ -39,8 +39,6 @@ test("archiveFindings: a problem is a warning while the newest point is recent",
   ]);
 });
 
-test("archiveFindings: nodes of release 0.3 are checked by their age, and no archiver gives no finding", () => {
-  const statuses = [{ runtime: { archives: [], archiveAgeMs: 200_000 } }];
-  expect(archiveFindings({ statuses, clusterFlag: "" })).toMatchObject([{ verdict: "bad" }]);
+test("archiveFindings: no archiver gives no finding", () => {
   expect(findingsFor([])).toEqual([]);
 });

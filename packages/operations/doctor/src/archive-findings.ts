@@ -5,18 +5,14 @@ import type { Finding } from "./finding.ts";
 import { ARCHIVE_AGE_MS_MAX, ARCHIVE_SILENCE_MS_MAX } from "./limits.ts";
 
 interface Answers {
-  readonly statuses: readonly { readonly runtime?: Pick<NodeRuntime, "archives" | "archiveAgeMs"> }[];
+  readonly statuses: readonly { readonly runtime?: Pick<NodeRuntime, "archives"> }[];
   readonly clusterFlag: string;
 }
 
 export function archiveFindings({ statuses, clusterFlag }: Answers): readonly Finding[] {
-  const named = statuses.flatMap(({ runtime }) => runtime?.archives ?? []);
-  // A node of release 0.3 has only an age.
-  const unnamed = statuses
-    .flatMap(({ runtime }) => runtime?.archiveAgeMs || [])
-    .sort((a, b) => a - b)
-    .map((ageMs) => ({ destination: "unnamed", ageMs, silenceMs: 0, problem: "" }));
-  const latestFirst = (named.length > 0 ? named : unnamed).sort((a, b) => a.silenceMs - b.silenceMs);
+  const latestFirst = statuses
+    .flatMap(({ runtime }) => runtime?.archives ?? [])
+    .sort((a, b) => a.silenceMs - b.silenceMs);
   return [...Map.groupBy(latestFirst, ({ destination }) => destination)]
     .sort(([a], [b]) => a.localeCompare(b))
     .flatMap(([, reports]) => reports.slice(0, 1).map((report) => findingOf(report, clusterFlag)));

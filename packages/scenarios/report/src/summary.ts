@@ -245,7 +245,7 @@ function unmeasuredLines({
     ...(counts.length === 0
       ? []
       : [`not measured: ${counts.join(", ")}; ${isOpen ? "the results may be higher" : "counted at an upper bound"}`]),
-    ...(isJournalMissing ? ["a datacenter did not report to the end: it was down, or runs a release before 0.3"] : []),
+    ...(isJournalMissing ? ["a datacenter did not report to the end: it was down"] : []),
   ];
 }
 

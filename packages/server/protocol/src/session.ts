@@ -5,4 +5,3 @@ export type { StateChunk, StateRow } from "./gen/admin.ts";
 export { SESSION_FRAME_BYTES } from "./limits.ts";
 export { decodeOperations, type OperationItem, packSessionFrames } from "./operation-codec.ts";
 export { decodeOutcomes, type OutcomeItem, packOutcomes } from "./outcome-codec.ts";
-export { withoutAttempts } from "./queue-codec.ts";

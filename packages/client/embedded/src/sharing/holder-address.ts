@@ -26,7 +26,7 @@ export interface HolderAddress {
   readonly nameLengths: readonly number[];
   readonly clientSecret: string;
   readonly holderSecret: string;
-  /** It accepts the message `listener`, which a holder of 0.9.0 takes for an error. */
+  /** A client of 0.12.0 sends the message `listener` only if this is set. */
   readonly renewsLeases?: true;
   /** Why the holder does not listen. */
   readonly problem?: string | undefined;

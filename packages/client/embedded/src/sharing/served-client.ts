@@ -9,7 +9,6 @@ import {
   SESSION_FRAME_BYTES,
   type StateChunk,
   sessionFrameCodec,
-  withoutAttempts,
 } from "@kvorum/protocol/session";
 import { realTime } from "@kvorum/runtime";
 import { WithdrawalRule } from "@kvorum/transport";
@@ -49,9 +48,8 @@ export class ServedClient {
   /** The requests whose outcome the client wants. */
   readonly #open = new Set<number>();
   readonly #outcomes: OutcomeItem[] = [];
-  /** Undefined for a client of 0.9.0, and before its first use of the queue. */
+  /** Undefined before the client's first use of the queue. */
   #listener: SocketAddress | undefined;
-  #takesOffers = false;
   readonly #withdrawals = new WithdrawalRule();
   /** Admitted requests, except long polls. */
   #runningCount = 0;
@@ -129,8 +127,7 @@ export class ServedClient {
       if (kind === MESSAGE.cancel) {
         this.#open.delete(Number(body.toString()));
       } else if (kind === MESSAGE.listener) {
-        const { name, nameLengths, takesOffers }: ListenerAnnouncement = JSON.parse(body.toString());
-        this.#takesOffers = takesOffers === true;
+        const { name, nameLengths }: ListenerAnnouncement = JSON.parse(body.toString());
         this.#listener = isSocketAddress({ name, nameLengths }) ? { name, nameLengths } : undefined;
       } else if (kind === MESSAGE.chunk) {
         this.#options.admit((store) => void this.#sendChunk(store));
@@ -157,11 +154,7 @@ export class ServedClient {
     const submittedAtMs = operation.kind === "queue" ? realTime.nowMs() : 0;
     store.submitForClient(operation, isConnected, (outcome) => {
       this.#runningCount -= count;
-      this.#answer(
-        { requestId, outcome: this.#takesOffers ? outcome : withoutAttempts(outcome) },
-        operation,
-        submittedAtMs,
-      );
+      this.#answer({ requestId, outcome }, operation, submittedAtMs);
     });
   }
 
@@ -175,7 +168,6 @@ export class ServedClient {
         observe();
       } else if (
         isWanted &&
-        this.#takesOffers &&
         this.#withdrawals.noteTake(outcome.deliveries, realTime.nowMs() - submittedAtMs) === "withdrawable"
       ) {
         const name = this.#options.leases.offer(listener, operation, outcome.deliveries, () =>
@@ -185,7 +177,7 @@ export class ServedClient {
           this.#socket.send(MESSAGE.offer, JSON.stringify({ requestId, name } satisfies OfferAnnouncement));
         }
       } else if (isWanted) {
-        // Without an offer, as for a listener of 0.10.0, a delivery counts from when the kernel has it.
+        // Without an offer, a delivery counts from when the kernel has it.
         this.#flush();
         this.#send([item], observe);
         return;

@@ -21,8 +21,6 @@ const DEPENDENCY =
 /** The name of a package without its scope, in the path or URL of one of its files. */
 const PACKAGE =
   /.*(?:node_modules|jsr\.io|deno\.land\/x|esm\.sh|npm[\\/][^\\/]+)[\\/](?:@[^\\/]+[\\/])?(?<name>[^\\/@]+)/;
-/** A clone's bundle is started from its packages. */
-const CLONE_BUNDLE = /node_modules([\\/])\.cache[\\/]kvorum[\\/].*/;
 const OWN_FILE = /^(?<packages>.*[\\/]packages[\\/])(?:client[\\/]sdk[\\/]src|kvorum[\\/]dist)[\\/]/;
 
 /** The preload of `kvorum dev` is a second copy of kvorum in the process. Coverage tools leave out a file named like a test. */
@@ -152,7 +150,7 @@ export function callSiteOfStack(generated: string): CallSite {
 /** This file's location comes from a stack as well: a CommonJS bundle has no import.meta. */
 function processContext(): StackContext {
   const file = parseStack(String(new Error("location").stack))[0]?.path ?? "";
-  const prefix = OWN_FILE.exec(file)?.groups?.packages ?? file.replace(CLONE_BUNDLE, "packages$1");
+  const prefix = OWN_FILE.exec(file)?.groups?.packages ?? file;
   return {
     isOwn: (path) => path === file || path.startsWith(prefix) || path.endsWith(PRELOAD_SUFFIX),
     workingDirectory: process.cwd(),

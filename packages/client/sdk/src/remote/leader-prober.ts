@@ -27,7 +27,7 @@ export class LeaderProber {
   readonly #options: ProberOptions;
   /** The function that ends each probe in flight. */
   readonly #inFlight = new Map<RemoteDatacenter, () => void>();
-  /** A probe is refused if the token is invalid, or if it may not read the default database of a node of release 0.5.0 or earlier. */
+  /** A probe is refused if the token is invalid. */
   readonly #latest = new Map<RemoteDatacenter, { readonly atMs: number; readonly wasRefused: boolean }>();
 
   constructor(options: ProberOptions) {

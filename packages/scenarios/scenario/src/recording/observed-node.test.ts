@@ -14,7 +14,6 @@ function setUp() {
   const calls = {
     observe: vi.fn().mockResolvedValue(OBSERVATION),
     status: vi.fn().mockResolvedValue("called"),
-    readJournal: vi.fn().mockResolvedValue("called"),
   };
   const [over, onDelays] = [new AbortController(), vi.fn()];
   const options = { commitsFromIndex: () => 7, onDelays, signal: over.signal };
@@ -37,12 +36,10 @@ test("observedNode: one request serves the journal, every status and the commits
   expect(await last).toBe("called");
 });
 
-test("observedNode: uses the stream again after an outage, and calls a node that lacks it", async () => {
+test("observedNode: uses the stream again after an outage", async () => {
   const { node, calls } = setUp();
   calls.observe.mockRejectedValueOnce(new KvorumError("unreachable", "down"));
   const settled = await Promise.allSettled([node.status(), node.readJournal(null)]);
   expect(settled.map(({ status }) => status)).toEqual(["rejected", "rejected"]);
   expect(await node.readJournal(null)).toBe("streamed");
-  calls.observe.mockRejectedValueOnce(new KvorumError("internal", "not implemented"));
-  expect([await node.readJournal(null), await node.status()]).toEqual(["called", "called"]);
 });

@@ -1,6 +1,5 @@
 // Keeps a run's periodic reads from disturbing a live node. The journal reader's request is the only one that is sent: its response
 // also has the status, the leader's new commits and the machine's delays, and the other readers wait for it.
-import { KvorumError } from "@kvorum/base";
 import type { ClusterNode } from "@kvorum/cluster";
 import type { Observation } from "@kvorum/protocol";
 import { JOURNAL_TIMEOUT_MS } from "../limits.ts";
@@ -19,7 +18,6 @@ export function observedNode(node: ClusterNode, options: ObservedNodeOptions): C
   if (observe === undefined) {
     return node;
   }
-  let hasStream = true;
   let latest: (Observation & { readonly fromIndex: number }) | null = null;
   const waiting: ((status: ReturnType<ClusterNode["status"]>) => void)[] = [];
   const answerWaiting = (status: ClusterNode["status"]): void => {
@@ -30,31 +28,17 @@ export function observedNode(node: ClusterNode, options: ObservedNodeOptions): C
   options.signal.addEventListener("abort", () => answerWaiting(node.status), { once: true });
   return {
     ...node,
-    status: () =>
-      hasStream && !options.signal.aborted ? new Promise((resolve) => waiting.push(resolve)) : node.status(),
+    status: () => (options.signal.aborted ? node.status() : new Promise((resolve) => waiting.push(resolve))),
     readJournal: async (cursor, timeoutMs = JOURNAL_TIMEOUT_MS) => {
-      if (hasStream) {
-        const fromIndex = options.commitsFromIndex();
-        const response = observe({ cursor, commitsFromIndex: fromIndex, isMeasuring: true }, timeoutMs);
-        answerWaiting(async () => (await response).status);
-        try {
-          latest = { ...(await response), fromIndex };
-          options.onDelays(latest);
-          return latest.journal;
-        } catch (error) {
-          if (KvorumError.from(error).code !== "internal") {
-            throw error;
-          }
-        }
-      }
-      // A release before 0.4 lacks the stream. If this call fails too, the error had another cause.
-      const page = await node.readJournal(cursor, timeoutMs);
-      hasStream = false;
-      answerWaiting(node.status);
-      return page;
+      const fromIndex = options.commitsFromIndex();
+      const response = observe({ cursor, commitsFromIndex: fromIndex, isMeasuring: true }, timeoutMs);
+      answerWaiting(async () => (await response).status);
+      latest = { ...(await response), fromIndex };
+      options.onDelays(latest);
+      return latest.journal;
     },
     readCommits: async function* (range) {
-      if (hasStream && latest?.status.role === "leader" && latest.fromIndex === range.fromIndex) {
+      if (latest?.status.role === "leader" && latest.fromIndex === range.fromIndex) {
         yield { commits: latest.commits, appliedIndex: latest.status.appliedIndex };
       } else {
         yield* node.readCommits(range);
