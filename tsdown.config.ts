@@ -1,5 +1,6 @@
 // Builds the published packages: `npm run build`. npm also runs it before packing. Every library is bundled, except the `dependencies`
 // of the root manifest (ADR 1).
+import { readFileSync } from "node:fs";
 import { basename, dirname, join, relative, sep } from "node:path";
 import { defineConfig, Rolldown } from "tsdown";
 import kvorumManifest from "./package.json" with { type: "json" };
@@ -197,12 +198,23 @@ const helperProgramText: Rolldown.Plugin = {
  * Each is one file, with the modules that it imports and that no earlier one does. By default, what any two entries or commands
  * share is a file of its own, and Node takes longer to load many small files than to run them.
  */
-const CHUNK_ROOTS: Readonly<Record<string, RegExp>> = {
+const CHUNK_ROOTS = {
   base: /[\\/]core[\\/]base[\\/]src[\\/].*(?<!\.d)\.ts$|usingCtx/,
   client: /[\\/]embedded[\\/]src[\\/]open-kv\.ts$/,
   // The store shares these with the connection to a cluster, and neither may load the other.
   codecs: /[\\/]protocol[\\/]src[\\/].*(?:(?:frame|operation|outcome)-codec|message-framing)\.ts$/,
   store: /[\\/]embedded[\\/]src[\\/]local-store\.ts$/,
+};
+
+const NODE_CHECK = readFileSync(join(import.meta.dirname, "tools", "require-node.mjs"), "utf8").replaceAll(
+  /^\/\/.*\n/gm,
+  "",
+);
+
+/** Every package imports `base`, so its file runs first. An import of the check would be dropped as free of side effects. */
+const nodeCheck: Rolldown.Plugin = {
+  name: "node-check",
+  intro: ({ moduleIds }) => (moduleIds.some((id) => CHUNK_ROOTS.base.test(id)) ? NODE_CHECK : ""),
 };
 
 const published = defineConfig({
@@ -247,6 +259,7 @@ const published = defineConfig({
     libraryProtoFiles,
     parsedProtoFiles,
     helperProgramText,
+    nodeCheck,
     tracingEntry,
     bundledGrpcForTracing,
     withoutOptionalPicomatch,
@@ -278,7 +291,7 @@ const sdk = defineConfig({
   // Drops the modules that the client reaches only through an index.ts.
   treeshake: { moduleSideEffects: false },
   copy: ["LICENSE", "packages/client/sdk/README.md"],
-  plugins: [publishedSdkManifest, structuralClasses, globalStreamType, bundledLicenses],
+  plugins: [publishedSdkManifest, nodeCheck, structuralClasses, globalStreamType, bundledLicenses],
 });
 
 /** Bundlers leave other characters in comments and regular expressions, and a single one makes V8 store two bytes per character. */

@@ -1,17 +1,15 @@
 // Makes a bare clone ready, then runs the rest of the command line: `node tools/setup.mjs kvorum demo --seed 7`.
 // With `--omit=dev` first, a bare clone gets no development tools; the next run without it adds them.
 //
-// It runs on the machine's own Node (20 or newer), before anything is installed, so it is plain JavaScript and imports
+// It runs before anything is installed, and must load on an older Node to refuse it, so it is plain JavaScript and imports
 // only Node's own modules. With nothing to do it says nothing. It is not an installer: npm does the work.
 import { spawn } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { constants } from "node:os";
 import { basename, delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-const nodeMajorMin = 20;
-// What the sources run on.
-const sourceNodeMajorMin = 26;
+const nodeMajorMin = 26;
 // npm writes its two lock files together; a smaller time difference does not indicate a dependency change.
 const lockFileSlackMs = 5_000;
 // The interval of npm progress messages. On a terminal the line is redrawn.
@@ -19,21 +17,14 @@ const progressIntervalMs = process.stderr.isTTY ? 500 : 5_000;
 const forwardedSignals = ["SIGINT", "SIGTERM", "SIGHUP"];
 // `npm ci` empties node_modules, which running processes may be using, so it is used only for a fresh install.
 const installs = {
-  runtime: {
-    things: "the packages that it runs on, Node 26 among them",
-    attempts: ["ci", "install"],
-    flag: "--omit=dev",
-  },
-  all: { things: "the packages that it needs, Node 26 among them", attempts: ["ci", "install"], flag: "--include=dev" },
+  runtime: { things: "the packages that it runs on", attempts: ["ci", "install"], flag: "--omit=dev" },
+  all: { things: "the packages that it needs", attempts: ["ci", "install"], flag: "--include=dev" },
   tools: { things: "the development tools", attempts: ["install"], flag: "--include=dev" },
   changes: { things: "packages that have changed", attempts: ["install"], flag: "--include=dev" },
 };
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const modules = join(root, "node_modules");
-const ownNode = join(modules, "node", "bin", process.platform === "win32" ? "node.exe" : "node");
-const nodeMajor = Number(process.versions.node.split(".")[0]);
-
 const installedLock = join(modules, ".package-lock.json");
 const omitsDev = process.argv[2] === "--omit=dev";
 
@@ -49,8 +40,8 @@ if (command !== undefined) {
 }
 
 function requireNode() {
-  if (nodeMajor < nodeMajorMin) {
-    fail(`kvorum needs Node ${nodeMajorMin} or newer to set itself up, this is ${process.version}: https://nodejs.org`);
+  if (Number.parseInt(process.versions.node, 10) < nodeMajorMin) {
+    fail(`kvorum needs Node ${nodeMajorMin} or newer, this is ${process.version}: install it from https://nodejs.org`);
   }
 }
 
@@ -75,37 +66,17 @@ async function install(what) {
   const startedAtMs = Date.now();
   process.stderr.write(`Setting up kvorum, once: npm installs ${things}, into node_modules.\n`);
   let isInstalled = false;
-  const step = () => (isInstalled ? "fetching Node" : `${countPackages()} packages`);
-  const progress = setInterval(() => printProgress(step(), startedAtMs), progressIntervalMs);
+  const progress = setInterval(() => printProgress(startedAtMs), progressIntervalMs);
+  // The package's build is for installs; a clone runs its sources.
   for (const attempt of attempts) {
     isInstalled ||= await npm([attempt, flag, "--ignore-scripts"]);
   }
-  // Only the install script that fetches Node is needed. The package build is for installs; a clone runs its sources.
-  const keepsNode = what === "tools" && existsSync(ownNode);
-  const hasOwnNode = isInstalled && (keepsNode || (await npm(["rebuild", "node"], "ignore"))) && existsSync(ownNode);
   clearInterval(progress);
   clearLine();
   if (!isInstalled) {
     fail("npm could not install the dependencies (see its message above); the registry must be reachable");
   }
-  if (!hasOwnNode) {
-    useSystemNode();
-  }
   process.stderr.write(`Set up in ${Math.round((Date.now() - startedAtMs) / 1000)} s.\n`);
-}
-
-/** The package `node` is optional: its binary may be missing for a platform, or from a mirror. */
-function useSystemNode() {
-  for (const name of ["node", "node.cmd", "node.ps1"]) {
-    rmSync(join(modules, ".bin", name), { force: true });
-  }
-  if (nodeMajor < sourceNodeMajorMin) {
-    // So that the next run tries again.
-    rmSync(installedLock, { force: true });
-    fail(
-      `npm has no Node ${sourceNodeMajorMin} for this machine, and this is ${process.version}: install it from https://nodejs.org`,
-    );
-  }
 }
 
 /**
@@ -122,6 +93,7 @@ function provideEntryPoints() {
   const files = Object.values(exports).filter((file) => file.endsWith(".js"));
   for (const name of files.map((file) => basename(file, ".js"))) {
     const text = `// Written by tools/setup.mjs, and replaced by the build.
+import "../../../tools/require-node.mjs";
 export * from "../src/${name}.ts";
 `;
     try {
@@ -133,10 +105,10 @@ export * from "../src/${name}.ts";
   }
 }
 
-function printProgress(step, startedAtMs) {
+function printProgress(startedAtMs) {
   const seconds = Math.round((Date.now() - startedAtMs) / 1000);
   clearLine();
-  process.stderr.write(`  ${step} after ${seconds} s${process.stderr.isTTY ? "" : "\n"}`);
+  process.stderr.write(`  ${countPackages()} packages after ${seconds} s${process.stderr.isTTY ? "" : "\n"}`);
 }
 
 function clearLine() {
@@ -157,11 +129,10 @@ function countPackages() {
 
 /** Avoids the shell, which would split paths with spaces and interpret the user's arguments. Only npm.cmd needs one. */
 function resolveCommand(command, args) {
-  const node = existsSync(ownNode) ? ownNode : process.execPath;
   const npmScript = process.env.npm_execpath ?? "";
   if (command === "node" || command === "kvorum") {
     const program = command === "kvorum" ? [join(root, "packages", "cli", "bin", "kvorum.mjs")] : [];
-    return { file: node, list: [...program, ...args], shell: false };
+    return { file: process.execPath, list: [...program, ...args], shell: false };
   }
   if (command === "npm" && /npm-cli\.(c?js|mjs)$/.test(npmScript)) {
     return { file: process.execPath, list: [npmScript, ...args], shell: false };
@@ -170,11 +141,11 @@ function resolveCommand(command, args) {
 }
 
 /** Whether npm succeeded. Inside an npm script the npm that runs it is used, else the one on PATH. */
-function npm(npmArguments, output = 2) {
+function npm(npmArguments) {
   const args = [...npmArguments, "--no-audit", "--no-fund", "--loglevel=error", "--no-progress"];
   const { file, list, shell } = resolveCommand("npm", args);
   // stdout belongs to the command that runs afterwards: what npm prints goes to stderr.
-  const child = spawn(file, list, { cwd: root, stdio: ["ignore", output, output], shell });
+  const child = spawn(file, list, { cwd: root, stdio: ["ignore", 2, 2], shell });
   const end = (signal) => {
     child.kill(signal);
     clearLine();

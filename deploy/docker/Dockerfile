@@ -24,7 +24,7 @@ WORKDIR /app
 COPY --from=manifests /app ./
 RUN npm install --ignore-scripts --omit=dev --no-save \
  && find node_modules -type f -regextype posix-extended -regex '.*\.(map|d\.[cm]?ts|md|c|h|cpp|gyp)' -delete \
- && rm -rf node_modules/@types node_modules/undici-types node_modules/node node_modules/.bin
+ && rm -rf node_modules/@types node_modules/undici-types node_modules/.bin
 
 # The console's page. The published package has it built. A clone builds it here, with the libraries that only the page needs.
 FROM ${BASE_IMAGE} AS page

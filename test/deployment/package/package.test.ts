@@ -11,8 +11,9 @@ import { tarballOf } from "../../support/pack-kvorum.ts";
 import { writeDocSamples } from "./doc-samples.ts";
 import { INSTALL_TIMEOUT_MS, InstalledProject } from "./installed-project.ts";
 
-/** The oldest that `engines` promises, and the clone's own. */
+/** The oldest that `engines` promises, and the one that runs the tests. */
 const NODES = ["26.0.0", process.versions.node] as const;
+const OLDER_NODES = ["20.20.2", "22.24.0", "24.24.1"];
 
 const { devDependencies } = JSON.parse(readFileSync(join(REPOSITORY_DIRECTORY, "package.json"), "utf8"));
 
@@ -22,7 +23,7 @@ const packed = tarballOf("kvorum");
 
 const nodes = new Map<string, Promise<string>>();
 
-/** The program file of a Node: the clone's own, or one that its first use installs from the npm registry. */
+/** The program file of a Node: the running one, or one that its first use installs from the npm registry. */
 function nodeOf(version: string): Promise<string> {
   const install = async (): Promise<string> => {
     await tools.install(`node${version}@npm:node-${process.platform}-${process.arch}@${version}`);
@@ -64,10 +65,22 @@ testOnNodes("plain JavaScript has a store and a cluster", async (node, version) 
   expect(await project.run(["node", "emulated.mjs"], node)).toEqual({ exitCode: 0, output: "null 12\n" });
 });
 
-test("package: on an older Node the command says which one it needs", { timeout: INSTALL_TIMEOUT_MS }, async () => {
-  const { exitCode, output } = await project.run(["npx", "kvorum", "--version"], await nodeOf("24.18.1"));
-  expect({ exitCode, output }).toEqual({ exitCode: 3, output: expect.stringContaining("needs Node 26 or newer") });
-});
+test.for(OLDER_NODES)(
+  "package: on Node %s the command, the libraries and a clone's scripts say which one they need",
+  { timeout: INSTALL_TIMEOUT_MS },
+  async (version) => {
+    const node = await nodeOf(version);
+    const line = `kvorum needs Node 26 or newer, this is v${version}`;
+    const oneLine = { exitCode: 3, output: expect.stringMatching(new RegExp(`^${line}.*\n$`)) };
+    expect(await project.run(["node", "node_modules/.bin/kvorum", "--version"], node)).toEqual(oneLine);
+    expect(await project.run(["node", join(REPOSITORY_DIRECTORY, "tools", "setup.mjs")], node)).toEqual(oneLine);
+    // A newer syntax, or an import that this Node lacks, would fail before the check.
+    for (const name of ["kvorum", "kvorum/register", "@kvorum/sdk"]) {
+      const program = `import("${name}").catch(({ message }) => { console.log(message); process.exit(3); })`;
+      expect(await project.run(["node", "-e", program], node), name).toEqual(oneLine);
+    }
+  },
+);
 
 testOnNodes("the command loads scenarios that are programs, its own and the project's", async (node) => {
   const words = ["npx", "kvorum", "scenario", "check", "cart-merge", "play.ts"];
