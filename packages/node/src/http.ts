@@ -4,8 +4,9 @@ import { TLSSocket } from "node:tls";
 import { findBearer, NO_CERTIFICATE, type Refusal } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
 import { HTTP_STATUS, type HttpRequest, type HttpResponse, type KvConnect } from "@kvorum/kv-connect";
+import { registerProcess } from "@kvorum/metrics";
 import { type ConnectionLimit, type Protection, remoteKeyOf } from "@kvorum/transport";
-import { collectDefaultMetrics, type Registry } from "@prometheus-io/client";
+import type { Registry } from "@prometheus-io/client";
 import { type HttpServer, startHttpServer } from "./http-server.ts";
 
 export interface HttpOptions {
@@ -106,7 +107,7 @@ function createScrape({ metrics, protection }: HttpOptions): (request: HttpReque
     }
     if (!isScraped) {
       // Event-loop monitoring wakes the process 100 times a second, so it starts at the first scrape.
-      collectDefaultMetrics({ register: metrics });
+      registerProcess(metrics);
       isScraped = true;
     }
     return { status: 200, type: metrics.contentType, body: await metrics.metrics() };

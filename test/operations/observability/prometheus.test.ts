@@ -17,7 +17,7 @@ const TOPOLOGY = {
 };
 /** These violate Prometheus naming conventions. Ours are kept for compatibility, and the client library names the others. */
 const EXEMPT_NAMES =
-  /^(?:kvorum_(?:quorum|(?:ship|durable|replication)_lag|staleness|(?:freshness|rpo_exposure)_age)_ms|nodejs_active_\w+_total|nodejs_eventloop_utilization_\w+) /;
+  /^(?:kvorum_(?:quorum|(?:ship|durable|replication)_lag|staleness|(?:freshness|rpo_exposure)_age)_ms|nodejs_active_\w+_total) /;
 
 const read = (file: string): string => readFileSync(join(DIRECTORY, file), "utf8");
 const alerts: readonly { alert: string; expr: string }[] = parse(read("alerts.yaml")).groups[0].rules;

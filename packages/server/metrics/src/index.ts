@@ -11,3 +11,4 @@ export {
 } from "./node-metrics.ts";
 export { OperationMetrics } from "./operation-metrics.ts";
 export { OperationWatch } from "./operation-watch.ts";
+export { registerProcess } from "./process-metrics.ts";
