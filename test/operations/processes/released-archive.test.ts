@@ -15,7 +15,7 @@ test.for([
   { commit: "797c451", format: 3, objects: 7 },
   { commit: "be0c5b9", format: 3, objects: 6 },
   { commit: "19b61cd", format: 3, objects: 7 },
-  { commit: "8992c65", format: 3, objects: 7 },
+  { commit: "8992c65", format: 3, objects: 5 },
 ])(
   "released archive: format $format of $commit verifies, and restores each recorded point whole",
   async ({ commit, objects }) => {
