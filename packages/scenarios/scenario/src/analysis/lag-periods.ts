@@ -51,8 +51,7 @@ export class LagPeriods {
     const { originAtMs, replicas } = this.#record;
     const period = this.#periods.find(({ fromMs, toMs }) => fromMs <= atMs - originAtMs && atMs - originAtMs < toMs);
     if (period !== undefined) {
-      const counts = period.reads.get(read.region) ?? { ...NO_READS };
-      period.reads.set(read.region, counts);
+      const counts = period.reads.getOrInsertComputed(read.region, () => ({ ...NO_READS }));
       counts.eventualReads += 1;
       counts.staleMin += Number(isStale);
       counts.staleMax += Number(mayBeStale);

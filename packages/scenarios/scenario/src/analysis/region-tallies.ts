@@ -53,10 +53,7 @@ export class RegionTallies {
 
   /** @param phase null: the whole run */
   of(region: Region, phase: string | null): RegionTally {
-    const key = phase === null ? region : `${region} ${phase}`;
-    const tally = this.#tallies.get(key) ?? new RegionTally();
-    this.#tallies.set(key, tally);
-    return tally;
+    return this.#tallies.getOrInsertComputed(phase === null ? region : `${region} ${phase}`, () => new RegionTally());
   }
 
   /** Of the whole run. */
@@ -123,9 +120,8 @@ export class RegionTallies {
     { region, datacenter }: EventualRead,
     { least, most, freshAfterMs }: Record<"least" | "most", Missed> & { readonly freshAfterMs: number | null },
   ): void {
-    const tallies = this.#served.get(region) ?? new Map<DatacenterId, ServedTally>();
-    const tally = tallies.get(datacenter) ?? new ServedTally();
-    this.#served.set(region, tallies.set(datacenter, tally));
+    const tallies = this.#served.getOrInsertComputed(region, () => new Map());
+    const tally = tallies.getOrInsertComputed(datacenter, () => new ServedTally());
     tally.reads += 1;
     tally.staleMin += least.versions > 0 ? 1 : 0;
     tally.staleMax += most.versions > 0 ? 1 : 0;
