@@ -3,6 +3,7 @@ import type { LogPosition } from "@kvorum/protocol";
 import { expect, test } from "vitest";
 import { nextUntilApplied } from "../commands/change-members.ts";
 import { nodeStatus } from "../testing/node-status.ts";
+import { createSteppingClock } from "../testing/stepping-clock.ts";
 import type { Operator } from "./operator.ts";
 import { type NextStep, reconcile } from "./reconcile.ts";
 
@@ -15,16 +16,9 @@ function operatorThat(answers: readonly (() => Promise<LogPosition>)[]): Operato
   readonly asked: readonly DatacenterId[];
 } {
   const asked: DatacenterId[] = [];
-  let nowMs = 0;
   return {
     asked,
-    clock: {
-      nowMs: () => nowMs,
-      wallMs: () => nowMs,
-      sleepUntil: async (atMs) => {
-        nowMs = atMs;
-      },
-    },
+    clock: createSteppingClock(),
     statuses: async () => [],
     ask: (datacenter) => {
       asked.push(datacenter);
