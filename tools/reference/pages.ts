@@ -17,8 +17,7 @@ import { defaultText, type Schema, schemaBlocks, typeText } from "./schema-table
 
 /** By path from the root of the repository. */
 export const REFERENCE_PAGES: Readonly<Record<string, () => string>> = {
-  "docker-compose.yml": () =>
-    composeFileOf(mustFindPreset("deploy"), { named: "deploy", buildContext: ".", portOffset: 0 }),
+  "docker-compose.yml": () => composeFileOf(mustFindPreset("deploy"), { buildContext: ".", portOffset: 0 }),
   "docs/reference/api.md": apiPage,
   "docs/reference/cli.md": cliPage,
   "docs/reference/configuration.md": configurationPage,

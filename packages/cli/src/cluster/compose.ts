@@ -2,7 +2,7 @@
 
 import { TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { COMPOSE_FILE_NAME, composeFileOf, readComposeDirectory, readDirectoryClusters } from "@kvorum/launchers";
-import { roundTripsOf } from "@kvorum/wan";
+import { findNamedTopology, roundTripsOf } from "@kvorum/wan";
 import type { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand, runInterruptible } from "../frame/run-command.ts";
@@ -11,6 +11,7 @@ import { lagOption } from "../input/lag-option.ts";
 import { CliCommand, TOPOLOGY_HELP } from "../input/options.ts";
 import { portOffsetOption } from "../input/port-offset-option.ts";
 import { composeDown } from "./compose/compose-down.ts";
+import { COMPOSE_IO } from "./compose/compose-io.ts";
 import { type ComposeLogsOptions, composeLogs } from "./compose/compose-logs.ts";
 import { composePs } from "./compose/compose-ps.ts";
 import { type ComposeUpOptions, composeUp, upCommandOf } from "./compose/compose-up.ts";
@@ -60,7 +61,7 @@ function createUpCommand(context: CliContext): Command {
     )
     .action((options: ComposeUpOptions & OutputOptions) =>
       runInterruptible(context, { ...options, changesCluster: true }, ({ signal }) =>
-        composeUp(context, options, signal),
+        composeUp(context, options, { io: COMPOSE_IO, signal }),
       ),
     );
 }
@@ -110,7 +111,12 @@ function passOptionsOn(compose: Command, subcommand: Command): void {
 function print(context: CliContext, { topology: named, portOffset }: PrintOptions): CommandReport {
   const topology = loadTopologyOption(context, named);
   const topologyFile = findTopologyFile({ directory: context.directory, named });
-  const text = composeFileOf(topology, { named, ...fileReferencesIn(context.directory, topologyFile), portOffset });
+  const isEmbedded = findNamedTopology(named) === undefined;
+  const text = composeFileOf(topology, {
+    isEmbedded,
+    ...fileReferencesIn(context.directory, topologyFile),
+    portOffset,
+  });
   const directory = readDirectoryClusters(readComposeDirectory(context.directory));
   const up = upCommandOf({ topology: named, ...(portOffset > 0 && { portOffset }) });
   const other = findOtherRegions(directory, { topology, up, isEmptyAccepted: false });

@@ -2,47 +2,38 @@
 
 import { existsSync } from "node:fs";
 import { dirname, relative } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { counted, KvorumError, shellWord } from "@kvorum/base";
 import { loadTopology, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import {
+  type ClusterRecord,
   COMPOSE_UP,
   CONSOLE_SERVICE,
   type ComposeStart,
-  claimCluster,
   composeFileOf,
   type DatacenterRecord,
   type DirectoryCluster,
   type DirectoryClusters,
   digestOf,
   findPrintedFile,
-  locateNodes,
   mustFindCompose,
   mustResolve,
   type PrintedFile,
-  readComposeCluster,
-  readComposeDirectory,
-  readConsoleState,
-  readDirectoryClusters,
-  requireEngine,
-  requireFreePorts,
-  requireOwnProject,
   startFileOf,
   topologyOptionOf,
 } from "@kvorum/launchers";
 import { READABLE_MODE, writeFileAtomic } from "@kvorum/runtime/files";
-import { type Topology, withReplicationDelays } from "@kvorum/wan";
+import { findNamedTopology, type Topology, withReplicationDelays } from "@kvorum/wan";
 import type { CliContext } from "../../frame/cli-context.ts";
 import type { CommandReport } from "../../frame/run-command.ts";
 import { loadTopologyOption } from "../../frame/topology-option.ts";
 import { type Lags, lagWords, withLags } from "../../input/lag-option.ts";
 import { COMPOSE_START } from "../../limits.ts";
-import { describeReadyCluster } from "../ready-block.ts";
-import { awaitRegions, COMPOSE_COMMANDS, LOGS_COMMAND } from "./await-regions.ts";
+import { COMPOSE_COMMANDS, LOGS_COMMAND } from "./await-regions.ts";
+import type { ComposeIo } from "./compose-io.ts";
 import { fileReferencesIn, findTopologyFile } from "./file-references.ts";
 import { findOtherRegions, moveAwayCommandOf, uncertainVolumesText } from "./other-regions.ts";
-import { showStep, startWithSteps } from "./start-steps.ts";
+import { showStep } from "./start-steps.ts";
 
 export interface ComposeUpOptions {
   readonly topology?: string;
@@ -53,8 +44,8 @@ export interface ComposeUpOptions {
 }
 
 interface Wanted {
-  readonly named: string;
   readonly topology: Topology;
+  readonly isEmbedded: boolean;
   readonly topologyFile: string | undefined;
   readonly portOffset: number;
 }
@@ -62,20 +53,22 @@ interface Wanted {
 export async function composeUp(
   context: CliContext,
   options: ComposeUpOptions,
-  signal: AbortSignal,
+  { io, signal }: { readonly io: ComposeIo; readonly signal: AbortSignal },
 ): Promise<CommandReport> {
-  const start = await prepareStart(context, options);
-  await startWithSteps(context, start, { verbose: options.verbose ?? false, signal });
-  await claimCluster(start);
-  const record = readComposeCluster(context.directory);
+  const start = await prepareStart(context, options, io);
+  await io.startWithSteps(context, start, { verbose: options.verbose ?? false, signal });
+  await io.claimCluster(start);
+  const record = io.readComposeCluster(context.directory);
   showStep(context, `waiting for ${counted(record.datacenters.length, "datacenter")}`);
-  const serving = await awaitRegions(record, signal, (missing, waitedMs) => requireStarting(record, missing, waitedMs));
-  const consoleUrl = start.hasConsole ? await awaitConsole(start.project, signal) : null;
+  const serving = await io.awaitRegions(record, signal, (missing, waitedMs) =>
+    requireStarting(io, record, missing, waitedMs),
+  );
+  const consoleUrl = start.hasConsole ? await awaitConsole(io, start.project, signal) : null;
   if (start.hasConsole && consoleUrl === null) {
     warn(context, `the console did not start; for the cause, see: ${LOGS_COMMAND} ${CONSOLE_SERVICE}`);
   }
   const commands = { ...COMPOSE_COMMANDS, stop: "npx kvorum compose down" };
-  const block = await describeReadyCluster({ record, serving, consoleUrl, commands }, context.paint);
+  const block = await io.describeReadyCluster({ record, serving, consoleUrl, commands }, context.paint);
   return {
     document: Object.assign({ file: relative(context.directory, start.path), project: start.project }, block.document),
     text: `\n${block.text}`,
@@ -83,9 +76,9 @@ export async function composeUp(
 }
 
 /** Makes every check, and then writes the file. */
-async function prepareStart(context: CliContext, options: ComposeUpOptions): Promise<ComposeStart> {
-  requireEngine(context.directory);
-  const directory = readDirectoryClusters(readComposeDirectory(context.directory));
+async function prepareStart(context: CliContext, options: ComposeUpOptions, io: ComposeIo): Promise<ComposeStart> {
+  io.requireEngine(context.directory);
+  const directory = io.readDirectoryClusters(io.readComposeDirectory(context.directory));
   const program = mustFindCompose(directory);
   const path = startFileOf(directory);
   const file = findPrintedFile(path, context.directory);
@@ -94,7 +87,7 @@ async function prepareStart(context: CliContext, options: ComposeUpOptions): Pro
   const same = findSameCluster(directory, topology);
   const project = same?.project ?? mustResolve(directory.project);
   // First, since the advice about other regions takes their data for this directory's.
-  requireOwnProject({ directory, project, topology });
+  io.requireOwnProject({ directory, project, topology });
   const isEmptyAccepted = options.empty ?? false;
   const other = findOtherRegions(directory, {
     topology,
@@ -116,7 +109,9 @@ async function prepareStart(context: CliContext, options: ComposeUpOptions): Pro
   requireUnpaused(start);
   warn(context, file !== undefined && options.topology === undefined ? changedTopologyText(context, file) : null);
   if (kept === undefined) {
-    await requireFreePorts(start, portOffset, (free) => upCommandOf({ ...options, portOffset: free }, isEmptyAccepted));
+    await io.requireFreePorts(start, portOffset, (free) =>
+      upCommandOf({ ...options, portOffset: free }, isEmptyAccepted),
+    );
     await writeFileAtomic(path, text, READABLE_MODE);
     showStep(context, `wrote ${relative(context.directory, path)}`);
   } else {
@@ -188,20 +183,16 @@ function renewCommandOf(file: PrintedFile, topology: string): string {
 function wantedBy(context: CliContext, options: ComposeUpOptions, file: PrintedFile | undefined): Wanted {
   const portOffset = options.portOffset ?? file?.portOffset ?? 0;
   if (options.topology === undefined && file !== undefined) {
-    return { named: file.named, topology: file.topology, topologyFile: file.topologyFile, portOffset };
+    return { topology: file.topology, isEmbedded: file.isEmbedded, topologyFile: file.topologyFile, portOffset };
   }
   const named = options.topology ?? TOPOLOGY_DEFAULT;
   const topology = loadTopologyOption(context, named);
-  return { named, topology, topologyFile: findTopologyFile({ directory: context.directory, named }), portOffset };
+  const topologyFile = findTopologyFile({ directory: context.directory, named });
+  return { topology, isEmbedded: findNamedTopology(named) === undefined, topologyFile, portOffset };
 }
 
-/** A preset's name or a list of regions cannot state a delay, so the file then embeds the whole topology. */
 function withLagOption(wanted: Wanted, { lag }: ComposeUpOptions): Wanted {
-  if (lag === undefined) {
-    return wanted;
-  }
-  const topology = withLags(wanted.topology, lag);
-  return { ...wanted, topology, named: JSON.stringify(topology) };
+  return lag === undefined ? wanted : { ...wanted, topology: withLags(wanted.topology, lag), isEmbedded: true };
 }
 
 export function upCommandOf({ topology, portOffset, lag }: ComposeUpOptions, isEmpty = false): string {
@@ -230,11 +221,12 @@ function mustFit(file: PrintedFile, { topology, portOffset }: Wanted): PrintedFi
 
 /** @throws KvorumError unreachable — the containers of a region have exited, or it is too late */
 async function requireStarting(
-  record: ReturnType<typeof readComposeCluster>,
+  io: ComposeIo,
+  record: ClusterRecord,
   missing: readonly DatacenterRecord[],
   waitedMs: number,
 ): Promise<void> {
-  const located = await locateNodes(record);
+  const located = await io.locateNodes(record);
   const haveExited = missing.every((node) => located.some((it) => it.node === node && it.state === "gone"));
   if (haveExited || waitedMs > COMPOSE_START.timeoutMs) {
     const names = missing.map(({ datacenter }) => datacenter);
@@ -246,13 +238,18 @@ async function requireStarting(
 }
 
 /** Null if its container has exited, or is too late. */
-async function awaitConsole(project: string, signal: AbortSignal): Promise<string | null> {
-  const deadlineAtMs = performance.now() + COMPOSE_START.timeoutMs;
+async function awaitConsole(
+  { clock, readConsoleState }: ComposeIo,
+  project: string,
+  signal: AbortSignal,
+): Promise<string | null> {
+  const deadlineAtMs = clock.nowMs() + COMPOSE_START.timeoutMs;
   for (;;) {
     const state = await readConsoleState(project);
-    if (state.kind !== "starting" || performance.now() > deadlineAtMs) {
+    if (state.kind !== "starting" || clock.nowMs() > deadlineAtMs) {
       return state.kind === "serving" ? state.url : null;
     }
-    await delay(COMPOSE_START.pollMs, undefined, { signal });
+    await clock.sleepUntil(clock.nowMs() + COMPOSE_START.pollMs, signal);
+    signal.throwIfAborted();
   }
 }

@@ -15,7 +15,7 @@ let shop = "";
 
 function createCheckout(directory: string): string {
   mkdirSync(directory);
-  const text = composeFileOf(topologyFrom(REGIONS), { named: REGIONS, buildContext: "./kvorum", portOffset: 0 });
+  const text = composeFileOf(topologyFrom(REGIONS), { buildContext: "./kvorum", portOffset: 0 });
   writeFileSync(join(directory, COMPOSE_FILE_NAME), text);
   return directory;
 }

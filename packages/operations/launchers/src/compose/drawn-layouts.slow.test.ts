@@ -10,7 +10,7 @@ import { hasComposeCluster, readComposeCluster, readComposeDirectory } from "../
 import { composeFileOf } from "./compose-file.ts";
 
 const DEPTH = 3;
-const PRINTED = composeFileOf(topologyFrom("eastus"), { named: "eastus", buildContext: "./kvorum", portOffset: 0 });
+const PRINTED = composeFileOf(topologyFrom("eastus"), { buildContext: "./kvorum", portOffset: 0 });
 
 interface Cluster {
   readonly path: string;

@@ -10,9 +10,9 @@ import { parsePrintedFile, readIfPossible, topologyOf } from "./compose-model.ts
 export interface PrintedFile {
   /** As the user's shell finds it. */
   readonly path: string;
-  /** As for ComposeFileOptions. */
-  readonly named: string;
   readonly topology: Topology;
+  /** As for ComposeFileOptions. */
+  readonly isEmbedded: boolean;
   /** Absolute. Undefined if the topology came from no file, or 0.9.0 or earlier printed it. */
   readonly topologyFile: string | undefined;
   readonly portOffset: number;
@@ -56,13 +56,16 @@ export function findPrintedFile(path: string, startDirectory: string): PrintedFi
     return undefined;
   }
   const { environment, ports, topologyFile } = parsePrintedFile(path);
-  const topology = topologyOf(environment.KVORUM_TOPOLOGY);
+  const reference = environment.KVORUM_TOPOLOGY ?? "";
+  const isEmbedded = reference.startsWith("{");
+  // In the file's order of fields, so that it is printed as the same text again. Otherwise Compose would recreate the containers.
+  const topology: Topology = { ...(isEmbedded && isUnedited(text) && JSON.parse(reference)), ...topologyOf(reference) };
   const [[datacenter, offset] = ["", 0]] = portOffsetsOf(topology, 0);
   const grpc = ports.get(datacenter)?.find(({ target }) => target === CONTAINER_PORTS.grpcPort);
   return {
     path: relative(startDirectory, path),
-    named: environment.KVORUM_TOPOLOGY ?? "",
     topology,
+    isEmbedded,
     topologyFile: topologyFile && resolve(dirname(path), topologyFile),
     portOffset: grpc?.published ? grpc.published - grpc.target - offset : 0,
     isUnedited: isUnedited(text),
