@@ -24,7 +24,7 @@ test.for<[string, InjectedLag]>([
   ["2s", 2_000],
   ["10m", 600_000],
 ])("lag: a step with the delay %s gives an action on the target's datacenters", ([delay, amount]) => {
-  const places = { datacentersAt: (name) => (name === "eu" ? datacenters : []) } as unknown as Places;
+  const places = { datacentersAt: (name: string) => (name === "eu" ? datacenters : []) } as unknown as Places;
   const action = resolveFault(plannedFaultSchema.parse(stepOf(delay)), places);
   expect(faultActionSchema.parse(action)).toEqual(actionOf(amount));
 });
