@@ -77,9 +77,7 @@ export class DeclarationReader {
   }
 
   #load(path: string): Module {
-    const module = this.#modules.get(path) ?? parseModule(path);
-    this.#modules.set(path, module);
-    return module;
+    return this.#modules.getOrInsertComputed(path, () => parseModule(path));
   }
 }
 

@@ -59,8 +59,7 @@ function createCheck({ tokens, nowMs, onRefused }: ForwardGuardOptions): (id: To
       clearedAtMs = nowMs();
     }
     const key = `${id.name} ${id.epoch} ${id.index}`;
-    const isRevoked = cache.get(key) ?? tokens.isRevoked(id);
-    cache.set(key, isRevoked);
+    const isRevoked = cache.getOrInsertComputed(key, () => tokens.isRevoked(id));
     if (!isRevoked) {
       return undefined;
     }

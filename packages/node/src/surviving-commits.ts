@@ -68,8 +68,7 @@ export class SurvivingCommits {
     if (clientId === null) {
       return;
     }
-    const client = this.#clients.get(clientId) ?? { floor: 1, settled: new Map() };
-    this.#clients.set(clientId, client);
+    const client = this.#clients.getOrInsertComputed(clientId, () => ({ floor: 1, settled: new Map() }));
     client.floor = Math.max(client.floor, finishedBelow, sequence - COMMIT_WINDOW_MAX + 1);
     if (sequence >= client.floor && !client.settled.has(sequence)) {
       client.settled.set(sequence, versionstamp);

@@ -150,9 +150,9 @@ export class Profiler implements ProfileSource {
 
   #countRoute(request: ProfiledRequest): void {
     const { regions, findRoundTripTimes = () => undefined } = this.#options;
-    const totals = this.#totalsByRoute.get(request.route) ?? new RouteTotals(regions, findRoundTripTimes);
-    this.#totalsByRoute.set(request.route, totals);
-    totals.add(request);
+    this.#totalsByRoute
+      .getOrInsertComputed(request.route, () => new RouteTotals(regions, findRoundTripTimes))
+      .add(request);
   }
 
   /** Background calls before the first handler's are the start-up, unless there are no others, as in a test suite. */

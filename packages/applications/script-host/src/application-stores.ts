@@ -58,8 +58,11 @@ export class ApplicationStores {
     const number = (this.#memoryStores.get(copy) ?? 0) + Number(isInMemory);
     this.#memoryStores.set(copy, number);
     const key = isInMemory ? `:memory: ${number}` : own;
-    const opened = this.#stores.get(key) ?? { label: labelOf(store, name), isInMemory, databases: new Set() };
-    this.#stores.set(key, opened);
+    const opened = this.#stores.getOrInsertComputed(key, () => ({
+      label: labelOf(store, name),
+      isInMemory,
+      databases: new Set(),
+    }));
     const isDisplaced = own === "" && this.#main !== undefined && this.#main !== opened;
     const database = isDisplaced ? DISPLACED_DATABASE : own;
     opened.databases.add(database);

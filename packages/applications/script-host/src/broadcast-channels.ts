@@ -59,7 +59,7 @@ export class BroadcastChannels {
 
   open(name: string, region: string): EventTarget {
     const channel = new Channel(this, name, region);
-    this.#open.set(name, (this.#open.get(name) ?? new Map()).set(channel, new Map()));
+    this.#open.getOrInsertComputed(name, () => new Map()).set(channel, new Map());
     return channel;
   }
 

@@ -61,8 +61,7 @@ export class FunctionRunner implements FunctionPort {
 
   async openClient(request: ClientRequest): Promise<FunctionClient> {
     const key = `${request.name} ${request.region}`;
-    const record = this.#records.get(key) ?? new FunctionRecord(request.name, request.region);
-    this.#records.set(key, record);
+    const record = this.#records.getOrInsertComputed(key, () => new FunctionRecord(request.name, request.region));
     const { kv, route } = await this.#options.open(request);
     return {
       run: (intendedAtMs, work) =>

@@ -97,8 +97,7 @@ export class JobRunner {
   async run(job: Job, work: () => unknown): Promise<void> {
     const { name, region, owner, onResult } = job;
     const { clock, host, primaryRegion } = this.#options;
-    const record = this.#records.get(`${name} ${region}`) ?? new FunctionRecord(name, region);
-    this.#records.set(`${name} ${region}`, record);
+    const record = this.#records.getOrInsertComputed(`${name} ${region}`, () => new FunctionRecord(name, region));
     const attempt = { record, operation: record.begin(clock.nowMs()), ...(onResult && { onResult }) };
     const calls: CallSink = {
       pollEnded: (code) => {

@@ -30,13 +30,12 @@ export class PlayCalls implements CallSink {
       return;
     }
     if (!isMeasured) {
-      const soFar = this.provisional.get(region) ?? new RegionRecorder(region);
-      this.provisional.set(region, soFar);
+      const soFar = this.provisional.getOrInsertComputed(region, () => new RegionRecorder(region));
       soFar.recordLatency(kind, endedAtMs - intendedAtMs, code !== null);
       soFar.countOperation(code, recording.operations);
       this.#unmeasured.push(recording);
     } else {
-      this.#measured.set(region, (this.#measured.get(region) ?? new Set<Recording["kind"]>()).add(kind));
+      this.#measured.getOrInsertComputed(region, () => new Set<Recording["kind"]>()).add(kind);
       this.#recorder.addToMetrics(recording);
     }
   }

@@ -38,9 +38,7 @@ export class RouteNames {
   /** @param name such as `GET /notes/7` */
   pathOf(name: string): Path {
     const key = routeOf(name);
-    const path = this.#paths.get(key) ?? { name, calls: [], isCutShort: true };
-    this.#paths.set(key, path);
-    return path;
+    return this.#paths.getOrInsertComputed(key, () => ({ name, calls: [], isCutShort: true }));
   }
 
   /** Takes a request of the path that has ended. */

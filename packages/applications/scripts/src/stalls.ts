@@ -24,8 +24,7 @@ export class Stalls {
 
   add({ region, kind, intendedAtMs, endedAtMs, code, isMeasured = false }: Call): void {
     const key = `${region} ${kind} ${isMeasured}`;
-    const series = this.#series.get(key) ?? { region, kind, isMeasured, samples: [] };
-    this.#series.set(key, series);
+    const series = this.#series.getOrInsertComputed(key, () => ({ region, kind, isMeasured, samples: [] }));
     series.samples.push({ fromMs: intendedAtMs, toMs: endedAtMs, hasFailed: code !== null });
   }
 

@@ -88,15 +88,13 @@ export class MessageLedger {
   }
 
   #messageOf(id: string): Message {
-    const message = this.#messages.get(id) ?? {
+    return this.#messages.getOrInsertComputed(id, () => ({
       enqueued: undefined,
       failures: 0,
       hasStarted: false,
       result: undefined,
       hasSucceeded: false,
-    };
-    this.#messages.set(id, message);
-    return message;
+    }));
   }
 }
 

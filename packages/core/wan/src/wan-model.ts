@@ -124,9 +124,7 @@ export class WanModel {
 
   /** The queue of a shared bandwidth, by its name in LinkConditions. */
   sharedQueue(name: string): LinkQueue {
-    const queue = this.#sharedQueues.get(name) ?? new LinkQueue();
-    this.#sharedQueues.set(name, queue);
-    return queue;
+    return this.#sharedQueues.getOrInsertComputed(name, () => new LinkQueue());
   }
 
   /** The datacenters at an end of a link that uses this queue. */

@@ -49,8 +49,10 @@ const RESULTS_BY_REPORT = new WeakMap<Measured, ReadonlyMap<string, Result>>();
 
 /** Undefined if it was not measured. */
 export function findResult(report: Measured, name: string, scope: Partial<ResultScope> = {}): Result | undefined {
-  const results = RESULTS_BY_REPORT.get(report) ?? new Map(resultsOf(report).map((it) => [keyOf(it.name, it), it]));
-  RESULTS_BY_REPORT.set(report, results);
+  const results = RESULTS_BY_REPORT.getOrInsertComputed(
+    report,
+    () => new Map(resultsOf(report).map((it) => [keyOf(it.name, it), it])),
+  );
   return results.get(keyOf(name, { ...WHOLE_RUN, ...scope }));
 }
 

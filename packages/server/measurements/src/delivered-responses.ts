@@ -60,8 +60,7 @@ export class DeliveredResponses {
 
   #learn(told: AuditResponse): void {
     const { client, kind, versionstamp, atMs } = told;
-    const known: Delivered = this.#clients.get(client) ?? { commits: new Map(), states: [] };
-    this.#clients.set(client, known);
+    const known: Delivered = this.#clients.getOrInsertComputed(client, () => ({ commits: new Map(), states: [] }));
     if (kind === "acknowledged") {
       known.commits.set(versionstampToHex(versionstamp), atMs);
     } else {

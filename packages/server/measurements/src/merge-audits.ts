@@ -49,9 +49,7 @@ export function mergeAudits(audits: readonly NodeAudit[]): AuditFindings {
   for (const { datacenter, groups } of audits) {
     for (const totals of groups) {
       const name = JSON.stringify(totals.group);
-      const reads = merged.get(name) ?? new MutableReads(totals.group);
-      merged.set(name, reads);
-      reads.add(datacenter, totals);
+      merged.getOrInsertComputed(name, () => new MutableReads(totals.group)).add(datacenter, totals);
     }
   }
   const crossNode = crossNodeViolations(audits);

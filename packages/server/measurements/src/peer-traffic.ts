@@ -29,11 +29,13 @@ export class PeerTraffic {
   }
 
   #countsOf(to: DatacenterId): Record<FlowKind, number> {
-    let counts = this.#sent.get(to);
-    if (counts === undefined) {
-      counts = { append: 0, ship: 0, request: 0, answer: 0, heartbeat: 0, other: 0 };
-      this.#sent.set(to, counts);
-    }
-    return counts;
+    return this.#sent.getOrInsertComputed(to, () => ({
+      append: 0,
+      ship: 0,
+      request: 0,
+      answer: 0,
+      heartbeat: 0,
+      other: 0,
+    }));
   }
 }

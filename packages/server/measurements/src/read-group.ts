@@ -64,7 +64,7 @@ export class ReadGroup {
     if (read.awaitsOwnWrite) {
       const clientId = read.audit?.clientId ?? null;
       this.#byClient ??= new Map();
-      this.#byClient.set(clientId, (this.#byClient.get(clientId) ?? new Set<PendingRead>()).add(read));
+      this.#byClient.getOrInsertComputed(clientId, () => new Set<PendingRead>()).add(read);
     }
   }
 }

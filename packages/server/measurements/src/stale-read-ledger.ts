@@ -146,14 +146,15 @@ export class StaleReadLedger implements ReadObserver {
       if (read.ranges.every(isSingleKeyRange)) {
         for (const range of read.ranges) {
           const text = textOf({ database: read.database, key: range.start });
-          const group = this.#pointsByKey.get(text) ?? new ReadGroup();
-          this.#pointsByKey.set(text, group);
-          group.add(read);
+          this.#pointsByKey.getOrInsertComputed(text, () => new ReadGroup()).add(read);
         }
       } else {
         const text = spanTextOf(read);
-        const span = this.#spans.get(text) ?? { database: read.database, ranges: read.ranges, group: new ReadGroup() };
-        this.#spans.set(text, span);
+        const span = this.#spans.getOrInsertComputed(text, () => ({
+          database: read.database,
+          ranges: read.ranges,
+          group: new ReadGroup(),
+        }));
         span.group.add(read);
       }
     }

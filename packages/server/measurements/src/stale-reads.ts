@@ -43,18 +43,8 @@ export class StaleReads {
   }
 
   #groupOf(region: Region, keyPrefix: string): Group {
-    let groups = this.#byRegion.get(region);
-    if (groups === undefined) {
-      groups = new Map();
-      this.#byRegion.set(region, groups);
-    }
+    const groups = this.#byRegion.getOrInsertComputed(region, () => new Map());
     const prefix = groups.has(keyPrefix) || groups.size < KEY_PREFIXES_MAX ? keyPrefix : KEY_PREFIX_OTHER;
-    const known = groups.get(prefix);
-    if (known !== undefined) {
-      return known;
-    }
-    const fresh: Group = { reads: 0, stale: 0, versionsMissedMax: 0, staleness: null };
-    groups.set(prefix, fresh);
-    return fresh;
+    return groups.getOrInsertComputed(prefix, () => ({ reads: 0, stale: 0, versionsMissedMax: 0, staleness: null }));
   }
 }

@@ -25,13 +25,11 @@ export function adminCodecOf(method: string, side: "Request" | "Response"): Mess
     const convert = messageConverter(type, direction);
     return (value: unknown): unknown => (convert === undefined ? value : convert(value as never));
   };
-  const codec = codecs.get(type) ?? {
+  return codecs.getOrInsertComputed(type, () => ({
     isEmpty: type.fieldsArray.length === 0,
     encode: converterOf("encode"),
     decode: converterOf("decode"),
-  };
-  codecs.set(type, codec);
-  return codec;
+  }));
 }
 
 function messageConverter(type: protobuf.Type, direction: Direction): Convert {

@@ -71,8 +71,10 @@ export function connectAdmin(address: string, access: ClientAccess = {}): AdminC
       Reflect.apply(client[name], current.client, [request.encode(argument), ...rest]);
     const { decode } = codecOf(row, "response");
     if (kind === "duplex") {
-      const stream = streams.get(name) ?? new DuplexCalls(() => Reflect.apply(client[name], client, []));
-      streams.set(name, stream);
+      const stream = streams.getOrInsertComputed(
+        name,
+        () => new DuplexCalls(() => Reflect.apply(client[name], client, [])),
+      );
       return reconnectIfSilent(stream.call(what, request.encode(argument))).then(decode);
     }
     return kind === "unary" ? reconnectIfSilent(callUnary(what, start)).then(decode) : callStream(what, start, decode);

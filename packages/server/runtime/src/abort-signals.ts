@@ -10,10 +10,7 @@ export function onAbort(signal: AbortSignal, callback: () => void): () => void {
     callback();
     return () => undefined;
   }
-  const callbacks = CALLBACKS.get(signal) ?? new Set();
-  if (!CALLBACKS.has(signal)) {
-    CALLBACKS.set(signal, callbacks);
-  }
+  const callbacks = CALLBACKS.getOrInsertComputed(signal, () => new Set());
   if (callbacks.size === 0) {
     signal.addEventListener("abort", notify);
   }

@@ -47,8 +47,7 @@ export async function* readState({
     await nextIteration();
   }
   assertStateReadable(datacenter, replica.status);
-  const running = RUNNING.get(state) ?? new Set();
-  RUNNING.set(state, running);
+  const running = RUNNING.getOrInsertComputed(state, () => new Set());
   if ([...running].filter(({ isOpen }) => isOpen).length >= BACKUPS_MAX) {
     throw new KvorumError("resource_exhausted", `read the state of ${datacenter}: ${BACKUPS_MAX} backups are running`, {
       remedy: "retry when one has finished, or name another datacenter",

@@ -77,16 +77,13 @@ function checkSignatures(history: CommittedHistory, builder: VerdictBuilder): vo
   for (const commit of history.commits) {
     if ((commit.outcome === "ok" || commit.outcome === "unknown") && commit.mutations.length > 0) {
       const signature = signatureOf(commit.mutations);
-      const list = asked.get(signature) ?? [];
-      asked.set(signature, list);
-      list.push(commit);
+      asked.getOrInsertComputed(signature, () => []).push(commit);
     }
   }
   const found = new Map<string, string[]>();
   for (const { mutations, versionstamp } of commitsOf(history.log).filter(({ isPartial }) => !isPartial)) {
     const signature = signatureOf(mutations);
-    const list = found.get(signature) ?? [];
-    found.set(signature, list);
+    const list = found.getOrInsertComputed(signature, () => []);
     if (!isLost(history.log, versionstamp)) {
       list.push(versionstamp);
     }

@@ -18,9 +18,7 @@ export function checkSessions(history: CommittedHistory): Verdict {
   for (const operation of history.operations) {
     const isSubject = operation.outcome === "ok" && (operation.level === "session" || operation.level === "strong");
     if (operation.session !== null && isSubject) {
-      const list = sessions.get(operation.session) ?? [];
-      sessions.set(operation.session, list);
-      list.push(operation);
+      sessions.getOrInsertComputed(operation.session, () => []).push(operation);
     }
     if (operation.level === "session" && operation.outcome === "ok") {
       checkBookmark(operation, history, builder);

@@ -119,7 +119,7 @@ class WindowChecker {
     const add = (version: Version | undefined): void => {
       if (version !== undefined) {
         const { versionstamp, mutation } = version;
-        commits.set(versionstamp, (commits.get(versionstamp) ?? new Map()).set(mutation.key, mutation));
+        commits.getOrInsertComputed(versionstamp, () => new Map()).set(mutation.key, mutation);
       }
     };
     for (const { reads, checks } of operations) {

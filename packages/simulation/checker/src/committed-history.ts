@@ -88,9 +88,7 @@ function indexByKey(commits: readonly LogicalCommit[]): ReadonlyMap<string, read
   const index = new Map<string, LogicalCommit[]>();
   for (const commit of commits) {
     for (const key of new Set(commit.mutations.map((mutation) => mutation.key))) {
-      const list = index.get(key) ?? [];
-      index.set(key, list);
-      list.push(commit);
+      index.getOrInsertComputed(key, () => []).push(commit);
     }
   }
   return index;

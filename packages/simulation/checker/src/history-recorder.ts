@@ -109,12 +109,7 @@ class ProcessNames {
   }
 
   giveBack(client: string, process: string): void {
-    const idle = this.#idle.get(client);
-    if (idle === undefined) {
-      this.#idle.set(client, [process]);
-    } else {
-      idle.push(process);
-    }
+    this.#idle.getOrInsertComputed(client, () => []).push(process);
   }
 }
 

@@ -94,8 +94,11 @@ function observationsOf(
     if (versionstamp === null || known.has(versionstamp)) {
       return;
     }
-    const observation = observations.get(versionstamp) ?? { versionstamp, seenBy, values: new Map() };
-    observations.set(versionstamp, observation);
+    const observation = observations.getOrInsertComputed(versionstamp, () => ({
+      versionstamp,
+      seenBy,
+      values: new Map(),
+    }));
     observation.values.set(key, value ?? observation.values.get(key));
   };
   for (const operation of operations) {
@@ -120,9 +123,7 @@ function indexByKey(commits: Iterable<LogicalCommit>): ReadonlyMap<string, reado
   for (const commit of commits) {
     for (const mutation of commit.mutations) {
       for (const name of mutation.kind === "set" ? [nameOf(mutation.key), nameOf(mutation.key, mutation.value)] : []) {
-        const list = index.get(name) ?? [];
-        index.set(name, list);
-        list.push(commit);
+        index.getOrInsertComputed(name, () => []).push(commit);
       }
     }
   }

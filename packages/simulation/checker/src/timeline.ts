@@ -125,11 +125,7 @@ export class StateTimeline {
 
   /** The versions that may match: those of the versionstamp, or all where the observation carries none. */
   #indexesOf({ key, value, versionstamp }: KeyObservation): readonly number[] {
-    let byVersionstamp = this.#indexesByKey.get(key);
-    if (byVersionstamp === undefined) {
-      byVersionstamp = indexVersions(this.versionsOf(key));
-      this.#indexesByKey.set(key, byVersionstamp);
-    }
+    const byVersionstamp = this.#indexesByKey.getOrInsertComputed(key, () => indexVersions(this.versionsOf(key)));
     const name = value === null ? ABSENT : (versionstamp ?? ANY);
     return byVersionstamp.get(name) ?? [];
   }
@@ -142,12 +138,7 @@ function indexVersions(versions: readonly KeyVersion[]): ReadonlyMap<string, rea
   const indexes = new Map<string, number[]>([[ANY, versions.map((_, index) => index)]]);
   for (const [index, { versionstamp, value }] of versions.entries()) {
     const name = value === null ? ABSENT : (versionstamp ?? ABSENT);
-    const list = indexes.get(name);
-    if (list === undefined) {
-      indexes.set(name, [index]);
-    } else {
-      list.push(index);
-    }
+    indexes.getOrInsertComputed(name, () => []).push(index);
   }
   return indexes;
 }

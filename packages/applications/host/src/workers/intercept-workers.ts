@@ -50,8 +50,7 @@ export function interceptWorkers(find: () => RealWorkTracker | undefined, ended:
       // Not outside the application, since the worker's events get the async context of its construction.
       const { worker, ping } = start(construct, values);
       const module = String(values[0]).replace(/^blob:.*/, "blob:");
-      const futileWaits = futileWaitsByModule.get(module) ?? new Set();
-      futileWaitsByModule.set(module, futileWaits);
+      const futileWaits = futileWaitsByModule.getOrInsertComputed(module, () => new Set());
       const isFile = !Object(values[1]).eval && !/^(?:data|blob):/.test(module);
       const name = isFile ? `a worker (${basename(module).split("?")[0]})` : "a worker";
       const watch = watchWorker(worker, { name, futileWaits, ping });

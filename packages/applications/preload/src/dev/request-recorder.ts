@@ -189,8 +189,7 @@ export class RequestRecorder implements KvObserver {
     if (ended?.callsInFlight === 0) {
       this.#reportEnd(ended);
     }
-    const callId = this.#callIds.get(call) ?? ++this.#lastId;
-    this.#callIds.set(call, callId);
+    const callId = this.#callIds.getOrInsertComputed(call, () => ++this.#lastId);
     if (request !== undefined) {
       request.callsInFlight++;
     }

@@ -127,8 +127,13 @@ class ReadChecker {
       try {
         const alone = await runAlone(replayer, request, index, aloneMs);
         for (const [site, reads] of Map.groupBy(alone.run.steps.filter(strongKeyOf), siteOf)) {
-          const line = this.#lines.get(site) ?? { site, routes: [], evidence: [], uses: {}, savedMs: {} };
-          this.#lines.set(site, line);
+          const line = this.#lines.getOrInsertComputed(site, () => ({
+            site,
+            routes: [],
+            evidence: [],
+            uses: {},
+            savedMs: {},
+          }));
           await this.#checkLine(line, alone, reads, index === ownIndex ? replicatedIndex : index - 1);
           if (index === ownIndex) {
             this.#addUses(line, alone, reads);

@@ -98,9 +98,7 @@ export class Secrets {
   }
 
   #placeholderOf(secret: string): string {
-    const placeholder = this.#placeholders.get(secret) ?? `<hidden ${this.#placeholders.size + 1}>`;
-    this.#placeholders.set(secret, placeholder);
-    return placeholder;
+    return this.#placeholders.getOrInsertComputed(secret, () => `<hidden ${this.#placeholders.size + 1}>`);
   }
 
   learnRequest({ path, headers, body, fetches }: SavedRequest): void {

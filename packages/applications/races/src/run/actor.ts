@@ -80,12 +80,7 @@ export class Actor {
 
   random(stream: string): Prng {
     this.#streams ??= new Map();
-    let prng = this.#streams.get(stream);
-    if (prng === undefined) {
-      prng = createStream(`${this.id}/${stream}`);
-      this.#streams.set(stream, prng);
-    }
-    return prng;
+    return this.#streams.getOrInsertComputed(stream, () => createStream(`${this.id}/${stream}`));
   }
 
   /** For one draw. It starts with the same values every time, also in a retry and in another handler of the same origin. */

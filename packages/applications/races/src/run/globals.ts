@@ -85,8 +85,10 @@ function findClock(): ApplicationClock | undefined {
   const pinning = pinningOf(caller);
   const pinnedAtMs = run.pinnedAtMs + (pinning === "distinct" ? (actor.origin ?? 0) : 0);
   const wallNowMs = (): number => (pinning === undefined ? run.store.nowMs + actor.aheadMs : pinnedAtMs);
-  const timers = timersByRun.get(run) ?? new ApplicationTimers((delayMs, callback) => run.setTimer(delayMs, callback));
-  timersByRun.set(run, timers);
+  const timers = timersByRun.getOrInsertComputed(
+    run,
+    () => new ApplicationTimers((delayMs, callback) => run.setTimer(delayMs, callback)),
+  );
   const nowMs = (): number => wallNowMs() - START_WALL_MS;
   return { timers: run.options.isReplay ? applicationTimersOnly(timers) : timers, wallNowMs, nowMs };
 }

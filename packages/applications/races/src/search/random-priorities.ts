@@ -54,11 +54,7 @@ function highest(
   let best = 0;
   let bestPriority = Number.NEGATIVE_INFINITY;
   tasks.forEach((task, i) => {
-    let priority = priorities.get(keyOf(task));
-    if (priority === undefined) {
-      priority = prng.float();
-      priorities.set(keyOf(task), priority);
-    }
+    const priority = priorities.getOrInsertComputed(keyOf(task), () => prng.float());
     if (priority > bestPriority) {
       best = i;
       bestPriority = priority;

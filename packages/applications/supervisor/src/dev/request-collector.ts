@@ -148,7 +148,7 @@ export class RequestCollector {
   }
 
   #groupOf(origin: Origin, startedAtMs: number): Group {
-    const group = this.#groups.get(origin.id) ?? {
+    return this.#groups.getOrInsertComputed(origin.id, () => ({
       origin,
       listed: [],
       roundTrips: new RoundTripCounter(),
@@ -159,9 +159,7 @@ export class RequestCollector {
       endedAtMs: startedAtMs,
       lateCalls: [],
       before: this.#parts.recorder?.position ?? "",
-    };
-    this.#groups.set(origin.id, group);
-    return group;
+    }));
   }
 
   #finishWhenIdle(group: Group): void {

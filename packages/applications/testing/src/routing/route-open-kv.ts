@@ -52,9 +52,7 @@ export function routeOpenKv(
   const ended = routing.signal;
   const routes = new Map<string, Route>();
   const routeTo = (name: string): Route => {
-    const route = routes.get(name) ?? { open: (database) => cluster.client(name, { database }), ended };
-    routes.set(name, route);
-    return route;
+    return routes.getOrInsertComputed(name, () => ({ open: (database) => cluster.client(name, { database }), ended }));
   };
   cluster.closing.addEventListener("abort", () => routing.abort(), { signal: ended });
   beginRouting(routing)(routeTo(region));

@@ -19,8 +19,7 @@ export function suspendForWorker(
   clock: ClusterClock,
   onOvertaken: () => void,
 ): () => void {
-  const start = STARTS.get(work) ?? { realAtMs: realTime.nowMs(), clockAtMs: cluster.nowMs };
-  STARTS.set(work, start);
+  const start = STARTS.getOrInsertComputed(work, () => ({ realAtMs: realTime.nowMs(), clockAtMs: cluster.nowMs }));
   let endStep = (): void => {};
   const suspend = (durationMs: number, endHold?: () => void): void => {
     const { promise, resolve } = Promise.withResolvers<void>();

@@ -152,8 +152,7 @@ class ScenarioResults {
   }
 
   async take({ file }: SeedTask, report: Report): Promise<void> {
-    const reports = this.#reports.get(file) ?? [];
-    this.#reports.set(file, reports);
+    const reports = this.#reports.getOrInsertComputed(file, () => []);
     reports.push(report);
     this.#ended += 1;
     if (reports.length === this.#options.seeds) {

@@ -59,8 +59,7 @@ async function run(call: HelperCall): Promise<HoldAnswer | undefined> {
 
 /** The worker is blocked until it has the answer, and a recovery may take any time. */
 async function awaitHold(call: Extract<HelperCall, { kind: "hold" }>): Promise<HoldAnswer> {
-  const hold = holds.get(call.id) ?? beginHold(call);
-  holds.set(call.id, hold);
+  const hold = holds.getOrInsertComputed(call.id, () => beginHold(call));
   const timeout = new Promise<undefined>((resolve) => realTime.setTimeout(resolve, HELPER_CALL_MS_MAX, undefined));
   const answer = (await Promise.race([hold.ended, timeout])) ?? { kind: "pending", isLocked: hold.isLocked };
   if (answer.kind === "failed") {

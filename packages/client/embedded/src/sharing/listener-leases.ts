@@ -155,12 +155,11 @@ export class ListenerLeases {
       pingProcess: (onAnswer: () => void) => this.#ping(listener, onAnswer),
       pingHost: (onAnswer: () => void) => onAnswer(),
     };
-    const listener: Listener = this.#listeners.get(address.name) ?? {
+    const listener: Listener = this.#listeners.getOrInsertComputed(address.name, () => ({
       address,
       held: new HeldMessages({ gateway: this.#gateway, connection, clock: CLOCK }),
       offers: new Map(),
-    };
-    this.#listeners.set(address.name, listener);
+    }));
     return listener;
   }
 

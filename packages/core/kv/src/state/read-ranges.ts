@@ -24,10 +24,7 @@ export function readRanges(reader: StateReader, ranges: readonly ReadRange[], da
  */
 export function rangesReader(reader: StateReader, numbers = new Map<string, number | undefined>()): RangesReader {
   return (ranges, database = "", withExpiry = false) => {
-    if (!numbers.has(database)) {
-      numbers.set(database, findDatabaseNumber(reader, database));
-    }
-    const number = numbers.get(database);
+    const number = numbers.getOrInsertComputed(database, () => findDatabaseNumber(reader, database));
     if (number === undefined) {
       return ranges.map(() => []);
     }

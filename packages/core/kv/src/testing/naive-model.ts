@@ -99,9 +99,7 @@ export class NaiveModel {
     if (sequence < client.floor) {
       return { kind: "sequence_reused" };
     }
-    const result = client.results.get(sequence) ?? this.#execute(write, moment);
-    client.results.set(sequence, result);
-    return result;
+    return client.results.getOrInsertComputed(sequence, () => this.#execute(write, moment));
   }
 
   /** Works on a copy of the records, which is kept only if the write succeeds. */
@@ -192,14 +190,13 @@ export class NaiveModel {
   }
 
   #use(name: string, nowMs: number): NaiveDatabase {
-    const database = this.databases.get(name) ?? {
+    const database = this.databases.getOrInsertComputed(name, () => ({
       madeAt: this.#made++,
       records: new Map(),
       queue: new Set(),
       usedAtMs: nowMs,
-    };
+    }));
     database.usedAtMs = nowMs;
-    this.databases.set(name, database);
     return database;
   }
 
@@ -209,8 +206,11 @@ export class NaiveModel {
       const [oldest] = [...this.#clients].sort(([, a], [, b]) => compareVersionstamps(a.lastUsed, b.lastUsed));
       this.#clients.delete(oldest?.[0] ?? clientId);
     }
-    const client = this.#clients.get(clientId) ?? { lastUsed: versionstamp, floor: 1, results: new Map() };
-    this.#clients.set(clientId, client);
+    const client = this.#clients.getOrInsertComputed(clientId, () => ({
+      lastUsed: versionstamp,
+      floor: 1,
+      results: new Map(),
+    }));
     client.lastUsed = versionstamp;
     client.floor = Math.max(client.floor, commitId.finishedBelow, commitId.sequence - COMMIT_WINDOW_MAX + 1);
     return client;

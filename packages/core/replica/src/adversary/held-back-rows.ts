@@ -18,12 +18,7 @@ export class HeldBackRows {
     for (const row of rows) {
       const versions = this.#tables[row.table];
       const name = rowText(row.key);
-      const kept = versions.get(name);
-      if (kept === undefined) {
-        versions.set(name, [row]);
-      } else {
-        kept.push(row);
-      }
+      versions.getOrInsertComputed(name, () => []).push(row);
     }
   }
 

@@ -88,8 +88,7 @@ export class DigestComparison {
     if (from === this.#self) {
       return;
     }
-    const peer = this.#peers.get(from) ?? { ahead: [], compared: null };
-    this.#peers.set(from, peer);
+    const peer = this.#peers.getOrInsertComputed(from, () => ({ ahead: [], compared: null }));
     if (statement.index <= (this.#newest?.index ?? 0)) {
       this.#compare(peer, statement, now);
     } else if (peer.ahead.length < DIGEST_STATEMENTS_AHEAD_MAX && statement.index > (peer.ahead.at(-1)?.index ?? 0)) {

@@ -241,12 +241,7 @@ export class PeerReports {
     if (commit.index > this.#commitIndex) {
       return false;
     }
-    let isForked = this.#forks.get(commit);
-    if (isForked === undefined) {
-      isForked = this.#differs(commit);
-      this.#forks.set(commit, isForked);
-    }
-    return isForked;
+    return this.#forks.getOrInsertComputed(commit, () => this.#differs(commit));
   }
 
   /** An entry of another epoch is on a branch of a forced failover, which announcements resolve. */
@@ -304,11 +299,11 @@ export class PeerReports {
   }
 
   #peerOf(datacenter: DatacenterId): Peer {
-    let peer = this.#peers.get(datacenter);
-    if (peer === undefined) {
-      peer = { report: null, heardAtMs: Number.NEGATIVE_INFINITY, callers: new Map(), duplicates: [] };
-      this.#peers.set(datacenter, peer);
-    }
-    return peer;
+    return this.#peers.getOrInsertComputed(datacenter, () => ({
+      report: null,
+      heardAtMs: Number.NEGATIVE_INFINITY,
+      callers: new Map(),
+      duplicates: [],
+    }));
   }
 }

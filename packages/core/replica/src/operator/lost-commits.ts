@@ -197,8 +197,7 @@ export class LostCommits {
       return true;
     }
     const { clientId, sequence, finishedBelow } = attempt;
-    const session = this.#sessions.get(clientId) ?? { sequences: new Set<number>(), floor: 1 };
-    this.#sessions.set(clientId, session);
+    const session = this.#sessions.getOrInsertComputed(clientId, () => ({ sequences: new Set<number>(), floor: 1 }));
     session.floor = Math.max(session.floor, finishedBelow);
     const isApplied = sequence >= session.floor && !session.sequences.has(sequence);
     session.sequences.add(sequence);

@@ -22,8 +22,7 @@ export class ForwardedOperations {
 
   /** Registers the operation, and returns the fields for its request. */
   take(from: DatacenterId, { requestId, operation, clientRegion }: ForwardRequest): ForwardedFields {
-    const underWay = this.#underWay.get(from) ?? new Set();
-    this.#underWay.set(from, underWay);
+    const underWay = this.#underWay.getOrInsertComputed(from, () => new Set());
     underWay.add(requestId);
     const onOutcome = (outcome: Outcome): void => {
       underWay.delete(requestId);

@@ -27,8 +27,11 @@ export class QueueWaiters {
 
   /** Parks a take, either new or after it returned empty. Precondition: the request is a take. */
   add(request: Request, { database = "" }: TakeOperation): void {
-    const queue = this.#queues.get(database) ?? { waiting: new Set(), proposed: new Set(), readyAtMs: undefined };
-    this.#queues.set(database, queue);
+    const queue = this.#queues.getOrInsertComputed(database, () => ({
+      waiting: new Set(),
+      proposed: new Set(),
+      readyAtMs: undefined,
+    }));
     request.stage = { kind: "parked" };
     queue.proposed.delete(request);
     queue.waiting.add(request);

@@ -43,8 +43,7 @@ export class Watches {
     request.stage = { kind: "parked" };
     this.#parked.set(request, operation);
     const database = operation.database ?? "";
-    const index = this.#byDatabase.get(database) ?? new KeyIndex();
-    this.#byDatabase.set(database, index);
+    const index = this.#byDatabase.getOrInsertComputed(database, () => new KeyIndex());
     for (const key of operation.keys) {
       index.add(key, request);
     }
@@ -126,8 +125,7 @@ class KeyIndex {
 
   add(key: Uint8Array, request: Request): void {
     const text = textOf(key);
-    const requests = this.#byKey.get(text) ?? new Set();
-    this.#byKey.set(text, requests.add(request));
+    this.#byKey.getOrInsertComputed(text, () => new Set()).add(request);
   }
 
   remove(key: Uint8Array, request: Request): void {

@@ -30,8 +30,6 @@ export class MapState implements Pick<StateStore, "read" | "transact"> {
   };
 
   #rowsOf(table: StateTable): Map<string, Row> {
-    const rows = this.#tables.get(table) ?? new Map<string, Row>();
-    this.#tables.set(table, rows);
-    return rows;
+    return this.#tables.getOrInsertComputed(table, () => new Map<string, Row>());
   }
 }

@@ -129,9 +129,7 @@ function groupByReplacement(segments: readonly Segment[]): Map<Segment | null, S
     if (segment.isMerged) {
       merged = replacement ?? segment;
     } else {
-      const group = groups.get(replacement) ?? [];
-      group.push(segment);
-      groups.set(replacement, group);
+      groups.getOrInsertComputed(replacement, () => []).push(segment);
     }
   }
   return groups;

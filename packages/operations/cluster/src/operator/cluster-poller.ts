@@ -69,14 +69,12 @@ export class ClusterPoller {
 
   #ask(node: ClusterNode): Promise<ClusterNodeStatus | null> {
     const { datacenter } = node;
-    const asked =
-      this.#inFlight.get(datacenter) ??
+    return this.#inFlight.getOrInsertComputed(datacenter, () =>
       node
         .status()
         .catch(() => null)
-        .finally(() => this.#inFlight.delete(datacenter));
-    this.#inFlight.set(datacenter, asked);
-    return asked;
+        .finally(() => this.#inFlight.delete(datacenter)),
+    );
   }
 }
 

@@ -44,7 +44,7 @@ class RelevantCommits {
 
   constructor(writes: readonly AtomicWrite[]) {
     for (const { clientId, sequence } of writes.flatMap(({ commitId }) => commitId ?? [])) {
-      this.#sequences.set(clientId, (this.#sequences.get(clientId) ?? new Set<number>()).add(sequence));
+      this.#sequences.getOrInsertComputed(clientId, () => new Set<number>()).add(sequence);
     }
   }
 
@@ -71,8 +71,7 @@ class WrittenKeys {
 
   constructor(writes: readonly AtomicWrite[]) {
     for (const { database = "", mutations } of writes) {
-      const keys = this.#keys.get(database) ?? new Map<string, DatabaseKey>();
-      this.#keys.set(database, keys);
+      const keys = this.#keys.getOrInsertComputed(database, () => new Map<string, DatabaseKey>());
       for (const { key } of mutations) {
         keys.set(bytesToHex(key), { database, key });
       }

@@ -66,9 +66,9 @@ export function parseLatencyCsv(text: string, fileName: string, known: readonly 
     (isAggregateLabel(textAt(cell)) || NOTES_LABEL.test(textAt(cell))) && !known.includes(textAt(cell));
   const labels = new Map<string, string>();
   const regionAt = (cell: Cell): string => {
-    const region = labels.get(textAt(cell)) ?? regionOfLabel(textAt(cell), known, (message) => fail(cell, message));
-    labels.set(textAt(cell), region);
-    return region;
+    return labels.getOrInsertComputed(textAt(cell), () =>
+      regionOfLabel(textAt(cell), known, (message) => fail(cell, message)),
+    );
   };
   const given = new Map<string, { a: string; b: string; rttMs: number }>();
   let decimalMark: string | undefined;

@@ -32,12 +32,12 @@ export function assignTraffic(
   const { portions, errorTraffic } = assignment;
   const ownTraffic = new Map<Window, number>();
   const hasTraffic = (window: Window): boolean =>
-    entryOf(ownTraffic, window, () => sumOf(window, source.trafficOf)) > 0;
+    ownTraffic.getOrInsertComputed(window, () => sumOf(window, source.trafficOf)) > 0;
   // A window in modelled time has a busy queue, which the remaining time does not have. It is matched only if its period has no other.
   const usable = new Map<Window, boolean>();
   const isModelled = (block: Block): boolean => overlapping(source.modelled?.intervals ?? [], block).length > 0;
   const isUsable = (window: Window): boolean =>
-    entryOf(usable, window, () => hasTraffic(window) && !window.some(isModelled));
+    usable.getOrInsertComputed(window, () => hasTraffic(window) && !window.some(isModelled));
   for (const interval of intervals) {
     for (const part of overlapping(skipped, interval)) {
       const { near, far, farShare, errorShare } = part;
@@ -48,13 +48,13 @@ export function assignTraffic(
         continue;
       }
       const assign = (window: Window, share: number): void => {
-        entryOf(portions, window, () => new Portions()).add(fromMs, toMs, share * traffic);
+        portions.getOrInsertComputed(window, () => new Portions()).add(fromMs, toMs, share * traffic);
       };
       if (near !== far && isUsable(near) && isUsable(far)) {
         assign(near, 1 - farShare);
         assign(far, farShare);
         const [a, b] = intervalOf(near).fromMs < intervalOf(far).fromMs ? [near, far] : [far, near];
-        const ofPairs = entryOf(errorTraffic, a, () => new Map<Window, number>());
+        const ofPairs = errorTraffic.getOrInsertComputed(a, () => new Map<Window, number>());
         ofPairs.set(b, (ofPairs.get(b) ?? 0) + (source.isCalculatedIn?.(part) ? 0 : errorShare * traffic));
         continue;
       }
@@ -69,16 +69,6 @@ export function assignTraffic(
     }
   }
   return assignment;
-}
-
-/** The value of a key, which is created if the map lacks it. */
-export function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, create: () => Value): Value {
-  let value = map.get(key);
-  if (value === undefined) {
-    value = create();
-    map.set(key, value);
-  }
-  return value;
 }
 
 /**

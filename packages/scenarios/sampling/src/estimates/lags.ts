@@ -5,7 +5,6 @@ import { mustExist, sumOf } from "@kvorum/base";
 import { type EntryLag, entryLagsOf, intersectionOf, unionOf } from "@kvorum/scenario/internals";
 import { REPETITIONS } from "../load/queue-model.ts";
 import { type Block, type Interval, lengthMsOf, numberAt } from "../load/sample.ts";
-import { entryOf } from "./assign-traffic.ts";
 import { type LinkStep, riseMsOf } from "./backlog-curves.ts";
 import { around, countMaxOf, type Estimate, widened } from "./estimate.ts";
 import type { Modelled, Population, PopulationSource, Sample } from "./population.ts";
@@ -35,7 +34,7 @@ export function entryLagsIn(
   const byScope = new Map<readonly Interval[], ReturnType<typeof repetitionsIn>>();
   const modelled: Modelled<Sample> = {
     intervals,
-    repetitionsIn: (scope) => entryOf(byScope, scope, () => repetitionsIn(scope)),
+    repetitionsIn: (scope) => byScope.getOrInsertComputed(scope, () => repetitionsIn(scope)),
   };
   return {
     replicationLagMs: { ...simulatedLagsIn(run, region, "applied"), modelled },
@@ -203,5 +202,5 @@ function samplerOf(run: SampledRun, observed: readonly Observed[]): PopulationSo
   // Each phase and each percentile next to a fault asks for a block's own samples again.
   const own = new Map<Block, readonly Sample[]>();
   return (block, nextMs) =>
-    nextMs === null ? entryOf(own, block, () => samplesOf(block, null)) : samplesOf(block, nextMs);
+    nextMs === null ? own.getOrInsertComputed(block, () => samplesOf(block, null)) : samplesOf(block, nextMs);
 }

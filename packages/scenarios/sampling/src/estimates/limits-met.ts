@@ -6,7 +6,6 @@ import { intersectionOf, unionOf } from "@kvorum/scenario/internals";
 import { isBounded } from "../load/demand.ts";
 import { FAULT_SETTLE_MS } from "../load/limits.ts";
 import { type Interval, lengthMsOf, overlapping, type Stream } from "../load/sample.ts";
-import { entryOf } from "./assign-traffic.ts";
 import type { Effect, Estimate } from "./estimate.ts";
 import {
   distantReadTimesOf,
@@ -151,7 +150,7 @@ export class LimitsMet {
 
   /** The time in which a limit has this effect on the subject; ascending and disjoint. */
   timesOf(subject: Subject, effect: Effect): readonly Interval[] {
-    return entryOf(this.#times, `${subject} ${effect}`, () =>
+    return this.#times.getOrInsertComputed(`${subject} ${effect}`, () =>
       unionOf(this.#met.flatMap((it) => (it.subject === subject && hasEffect(it.limit, effect) ? it.intervals : []))),
     );
   }
@@ -181,7 +180,7 @@ export class LimitsMet {
     }
     // After a limit, a transfer may resume only after a timeout, or meet the next limit.
     const timesOf = (limits: typeof all, ...kinds: readonly string[]): readonly Interval[] =>
-      entryOf(this.#times, `${region} ${direction} ${kinds}`, () =>
+      this.#times.getOrInsertComputed(`${region} ${direction} ${kinds}`, () =>
         unionOf(
           limits
             .flatMap(({ limit, intervals }) => (kinds.some((it) => it === DELAYS_OF_LOG[limit]) ? intervals : []))

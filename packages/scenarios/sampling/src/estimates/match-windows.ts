@@ -87,9 +87,9 @@ export function matchWindows(
         const similar = noBusier.length > 0 ? noBusier : sameState;
         const near = findNearest(similar, part.load);
         const key = `${gap.period} ${behind} ${busy} ${near?.isOverloaded}`;
-        const fallback =
-          fallbacks.get(key) ?? similar.flatMap((it) => (it.isOverloaded === near?.isOverloaded ? it.blocks : []));
-        fallbacks.set(key, fallback);
+        const fallback = fallbacks.getOrInsertComputed(key, () =>
+          similar.flatMap((it) => (it.isOverloaded === near?.isOverloaded ? it.blocks : [])),
+        );
         return {
           fromMs: part.fromMs,
           toMs: part.toMs,

@@ -12,7 +12,7 @@ import { countBefore, mustExist, sumOf } from "@kvorum/base";
 import { intersectionOf } from "@kvorum/scenario/internals";
 import { SPIKE_MS, STANDARD_ERRORS } from "../load/limits.ts";
 import { type Block, clamp, type Interval, lengthMsOf, partsOutside, type Window } from "../load/sample.ts";
-import { type Assignment, assignTraffic, entryOf, type TrafficSource } from "./assign-traffic.ts";
+import { type Assignment, assignTraffic, type TrafficSource } from "./assign-traffic.ts";
 import { countMaxOf, type Effect, type Estimate, spreadOf, widened } from "./estimate.ts";
 import type { MatchedPart } from "./match-windows.ts";
 
@@ -114,7 +114,7 @@ export class Population<S extends Sample> {
     this.#own = intervals.flatMap((it) => blocks.slice(...positionsOf(it))).map((block) => cellOf(block, null));
     const assign = (): Assignment => assignTraffic({ ...scope, intervals }, source);
     const { portions, errorTraffic, unsampled, unsampledAtRisk } = source.assignments
-      ? entryOf(source.assignments, JSON.stringify([intervals, source.modelled?.intervals]), assign)
+      ? source.assignments.getOrInsertComputed(JSON.stringify([intervals, source.modelled?.intervals]), assign)
       : assign();
     this.#strata = new Map(
       [...portions].map(([window, own]) => [
@@ -322,8 +322,10 @@ export class Population<S extends Sample> {
 
   /** @param repetition null: all of them together */
   #valueIn(repetition: number | null, share: number, end: keyof Estimate): number {
-    const sampled = entryOf(this.#curves, end, () => curveOf(end, (visit: Visitor<S>) => this.#forEachSampled(visit)));
-    const modelled = entryOf(this.#curves, `${end} ${repetition}`, () => {
+    const sampled = this.#curves.getOrInsertComputed(end, () =>
+      curveOf(end, (visit: Visitor<S>) => this.#forEachSampled(visit)),
+    );
+    const modelled = this.#curves.getOrInsertComputed(`${end} ${repetition}`, () => {
       const repetitions = this.#repetitions.filter((_, i) => repetition === null || i === repetition);
       return curveOf(end, (visit: Visitor<S>) => {
         for (const sample of repetitions.flat()) {

@@ -156,9 +156,9 @@ export class QueuedOperations {
     return REPETITIONS.map((repetition) => {
       const groups = new Map<string | null, RepetitionSamples>();
       const add = ({ durationMs, code }: Outcome, weight: number): void => {
-        const group = groups.get(code) ?? new RepetitionSamples();
-        groups.set(code, group);
-        group.add(code === null ? durationMs : OPERATION_TIMEOUT_MS, weight);
+        groups
+          .getOrInsertComputed(code, () => new RepetitionSamples())
+          .add(code === null ? durationMs : OPERATION_TIMEOUT_MS, weight);
       };
       let slowestMs = 0;
       for (const { count, draw } of draws) {
@@ -223,9 +223,7 @@ export class QueuedOperations {
   }
 
   #observedOf(activity: Activity): Observed {
-    const observed = this.#observed.get(activity) ?? this.#observe(activity);
-    this.#observed.set(activity, observed);
-    return observed;
+    return this.#observed.getOrInsertComputed(activity, () => this.#observe(activity));
   }
 
   #observe(activity: Activity): Observed {

@@ -362,8 +362,7 @@ export class RegionBacklogs {
     const inPart = (part: MatchedPart): readonly TimedExposure[] => {
       const { near, far, farShare, fallback, isAlike } = part;
       const key = `${near[0]?.fromMs} ${farShare > 0 && far[0]?.fromMs} ${fallback.length} ${isAlike}`;
-      const exposure = steady.get(key) ?? steadyIn(part);
-      steady.set(key, exposure);
+      const exposure = steady.getOrInsertComputed(key, () => steadyIn(part));
       const ofWindows = curves.totalIn("entries", part) > 0 ? exposure : exposureOf(() => around(0));
       return curves.points
         .slice(...[part.fromMs, part.toMs].map((ms) => countBefore(curves.points, ({ atMs }) => atMs < ms)))

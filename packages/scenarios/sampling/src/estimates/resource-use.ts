@@ -23,7 +23,6 @@ import {
   overlapping,
   type ReplicaBacklog,
 } from "../load/sample.ts";
-import { entryOf } from "./assign-traffic.ts";
 import type { LinkStep } from "./backlog-curves.ts";
 import {
   around,
@@ -87,7 +86,7 @@ function totalOf(run: SampledRun, scope: Scope, names: readonly CounterName[], m
       trafficIn: (skipped) => lengthMsOf(skipped) / entryMs + run.curves.totalIn("entries", skipped),
       samplesOf: ({ counters }) => [{ ...around(sumOf(names, (name) => Math.max(0, counters.get(name)))), weight: 1 }],
       ...(modelled && { modelled }),
-      assignments: entryOf(run.counterAssignments, entryMs, () => new Map()),
+      assignments: run.counterAssignments.getOrInsertComputed(entryMs, () => new Map()),
     });
     const total = population.total(({ value }) => value);
     return widened(total, 0, population.unsampled > 0 ? Infinity : 0);

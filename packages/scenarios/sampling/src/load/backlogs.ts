@@ -379,8 +379,9 @@ export class Backlogs {
   #stepsOf(gap: PlannedGap): readonly { readonly step: Interval; readonly inflows: readonly Inflow[] }[] {
     const byWindow = new Map<Window, readonly Inflow[]>();
     return gap.parts.flatMap((part) => {
-      const inflows = byWindow.get(part.window.blocks) ?? this.#inflowsIn(gap.window, part.window.blocks);
-      byWindow.set(part.window.blocks, inflows);
+      const inflows = byWindow.getOrInsertComputed(part.window.blocks, () =>
+        this.#inflowsIn(gap.window, part.window.blocks),
+      );
       return divide(part, lengthMsOf(gap) / GAP_STEPS).map((step) => ({ step, inflows }));
     });
   }

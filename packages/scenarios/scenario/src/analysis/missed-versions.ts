@@ -29,9 +29,7 @@ export class MissedVersions {
         this.#unknown.push(at);
       }
       for (const key of logged?.keys ?? []) {
-        const writes = this.#writesByKey.get(key) ?? [];
-        writes.push(at);
-        this.#writesByKey.set(key, writes);
+        this.#writesByKey.getOrInsertComputed(key, () => []).push(at);
       }
     }
   }

@@ -136,9 +136,7 @@ export class TemporaryDatabases implements Isolation, AsyncDisposable {
   }
 
   #nameFor(database = ""): string {
-    const name = this.#names.get(database) ?? `${this.#leaseDatabase}.${this.#names.size}`;
-    this.#names.set(database, name);
-    return name;
+    return this.#names.getOrInsertComputed(database, () => `${this.#leaseDatabase}.${this.#names.size}`);
   }
 
   /** Continues through outages. Never rejects. */

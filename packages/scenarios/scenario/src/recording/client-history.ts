@@ -278,9 +278,7 @@ function namingSessions(clientName: string): Client["sessionOf"] {
   const names = new WeakMap<object, string>();
   let count = 0;
   return ({ session }) => {
-    const name = names.get(session) ?? (++count === 1 ? clientName : `${clientName}/${count}`);
-    names.set(session, name);
-    return name;
+    return names.getOrInsertComputed(session, () => (++count === 1 ? clientName : `${clientName}/${count}`));
   };
 }
 

@@ -94,9 +94,7 @@ export class ClientSeries {
 
   #bucketAt(atMs: number): Bucket {
     const number = Math.max(0, Math.floor(atMs / this.#bucketMs));
-    const bucket = this.#buckets.get(number) ?? createBucket();
-    this.#buckets.set(number, bucket);
-    return bucket;
+    return this.#buckets.getOrInsertComputed(number, createBucket);
   }
 }
 

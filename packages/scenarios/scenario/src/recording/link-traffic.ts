@@ -54,8 +54,13 @@ export class LinkTrafficLog {
     for (const counters of inboundLinks) {
       const key = `${counters.from} ${to}`;
       const last = { ...counters, atMs: asOfMs };
-      const link = this.#links.get(key) ?? { from: counters.from, to, busy: [], byPhase: new Map(), last };
-      this.#links.set(key, link);
+      const link = this.#links.getOrInsertComputed(key, () => ({
+        from: counters.from,
+        to,
+        busy: [],
+        byPhase: new Map(),
+        last,
+      }));
       this.#count(link, intervalBetween(link.last, last));
       link.last = last;
     }
@@ -78,8 +83,7 @@ export class LinkTrafficLog {
     if (phase === undefined || durationMs <= 0) {
       return;
     }
-    const totals = link.byPhase.get(phase.name) ?? { bytes: 0, busyMs: 0, durationMs: 0 };
-    link.byPhase.set(phase.name, totals);
+    const totals = link.byPhase.getOrInsertComputed(phase.name, () => ({ bytes: 0, busyMs: 0, durationMs: 0 }));
     totals.bytes += interval.bytes;
     totals.busyMs += interval.busyMs;
     totals.durationMs += durationMs;

@@ -17,8 +17,7 @@ export class OperationTimes {
 
   /** @param by -1 retracts a result that was added */
   add(region: Region, { atMs, hasFailed }: { readonly atMs: number; readonly hasFailed: boolean }, by: 1 | -1): void {
-    const own = this.#byRegion.get(region) ?? { succeeded: [], failed: [] };
-    this.#byRegion.set(region, own);
+    const own = this.#byRegion.getOrInsertComputed(region, () => ({ succeeded: [], failed: [] }));
     const timesMs = hasFailed ? own.failed : own.succeeded;
     if (by === 1) {
       timesMs.push(atMs);

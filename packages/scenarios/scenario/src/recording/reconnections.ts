@@ -11,8 +11,7 @@ export class Reconnections {
 
   /** Wraps the observer of a client in `region`. */
   recording(region: string, observer: KvObserver): KvObserver {
-    const counts = this.#byRegion.get(region) ?? { calls: 0, reconnected: 0 };
-    this.#byRegion.set(region, counts);
+    const counts = this.#byRegion.getOrInsertComputed(region, () => ({ calls: 0, reconnected: 0 }));
     return {
       ...observer,
       roundTrip: (operation, call, send) => {

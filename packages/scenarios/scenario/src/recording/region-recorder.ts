@@ -52,9 +52,7 @@ export class RegionRecorder {
 
   recordLatency(kind: OperationKind, durationMs: number, hasFailed: boolean): void {
     if (hasFailed) {
-      const durationsMs = this.failedAfterMs.get(kind) ?? [];
-      durationsMs.push(durationMs);
-      this.failedAfterMs.set(kind, durationsMs);
+      this.failedAfterMs.getOrInsertComputed(kind, () => []).push(durationMs);
     } else {
       this.latency[kind].record(durationMs);
     }

@@ -115,12 +115,10 @@ export class RunRecorder {
   }
 
   seriesOf(region: Region): RegionSeries {
-    const series = this.#series.get(region) ?? {
+    return this.#series.getOrInsertComputed(region, () => ({
       due: new ClientSeries(this.#bucketMs),
       ended: new ClientSeries(this.#bucketMs),
-    };
-    this.#series.set(region, series);
-    return series;
+    }));
   }
 
   /** The region has a row, whether or not anything happens there. */
@@ -253,9 +251,7 @@ export class RunRecorder {
 }
 
 function recorderIn(regions: Map<Region, RegionRecorder>, region: Region): RegionRecorder {
-  const recorder = regions.get(region) ?? new RegionRecorder(region);
-  regions.set(region, recorder);
-  return recorder;
+  return regions.getOrInsertComputed(region, () => new RegionRecorder(region));
 }
 
 /** An operation that is rejected at once must not count as a fast one. */

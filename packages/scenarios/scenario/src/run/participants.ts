@@ -188,9 +188,7 @@ function withContinuedStreams(random: Prng): Prng {
   return {
     ...random,
     stream: (name) => {
-      const stream = streams.get(name) ?? random.stream(name);
-      streams.set(name, stream);
-      return stream;
+      return streams.getOrInsertComputed(name, () => random.stream(name));
     },
   };
 }

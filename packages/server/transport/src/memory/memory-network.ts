@@ -228,17 +228,16 @@ export class MemoryNetwork {
       inbound: open(acceptor, dialer),
       isBroken: false,
     };
-    const dialed = this.#connections.get(dialer.id) ?? new Map<DatacenterId, Connection>();
-    this.#connections.set(dialer.id, dialed);
+    const dialed = this.#connections.getOrInsertComputed(dialer.id, () => new Map<DatacenterId, Connection>());
     dialed.set(acceptor.id, connection);
     return connection;
   }
 
   #requestStream(connection: Connection, lane: PeerLane): Stream {
     const { requests, dialer, acceptor } = connection;
-    const stream = requests.get(lane) ?? this.#createStream(connection, { from: dialer.id, receiver: acceptor });
-    requests.set(lane, stream);
-    return stream;
+    return requests.getOrInsertComputed(lane, () =>
+      this.#createStream(connection, { from: dialer.id, receiver: acceptor }),
+    );
   }
 
   /** @returns false if a later connection has replaced this one on the lane */

@@ -330,13 +330,9 @@ class VersionedStore {
   }
 
   commit({ commitId, mutations, checks, atNs }: StoreCommit): CommitResult {
-    const known = this.#results.get(commitId.sequence);
-    if (known !== undefined) {
-      return known;
-    }
-    const result = this.#apply({ commitId, mutations, checks, atNs });
-    this.#results.set(commitId.sequence, result);
-    return result;
+    return this.#results.getOrInsertComputed(commitId.sequence, () =>
+      this.#apply({ commitId, mutations, checks, atNs }),
+    );
   }
 
   #apply({ commitId, mutations, checks, atNs }: StoreCommit): CommitResult {
@@ -347,8 +343,7 @@ class VersionedStore {
     this.#entries.push({ versionstamp, commit: { versionstamp, mutations, commitId, committedAtNs: atNs } });
     const position = this.last;
     for (const mutation of mutations) {
-      const cells = this.#cells.get(mutation.key) ?? [];
-      this.#cells.set(mutation.key, cells);
+      const cells = this.#cells.getOrInsertComputed(mutation.key, () => []);
       const isSet = mutation.kind === "set";
       cells.push({ position, value: isSet ? mutation.value : null, versionstamp: isSet ? versionstamp : null });
     }

@@ -164,9 +164,9 @@ export class SimSampling implements SamplingControls {
 
   #occupyBetween(from: DatacenterId, to: DatacenterId, sizeBytes: number): void {
     if (from !== to && sizeBytes > 0) {
-      const path =
-        this.#peerPaths.get(`${from} ${to}`) ?? this.#network.openPath({ from, to }, () => this.#hooks === null);
-      this.#peerPaths.set(`${from} ${to}`, path);
+      const path = this.#peerPaths.getOrInsertComputed(`${from} ${to}`, () =>
+        this.#network.openPath({ from, to }, () => this.#hooks === null),
+      );
       this.#occupy(path, sizeBytes);
     }
   }

@@ -79,9 +79,7 @@ export class Systems {
       const leader = mustExist((await readClusterStatus(record)).leader ?? undefined, "the leader of a ready cluster");
       return { record, pids: await pidsOf(record), leaderAddress: grpcAddressOf(mustFindDatacenter(record, leader)) };
     };
-    const cluster = this.#clusters.get(stack) ?? start();
-    this.#clusters.set(stack, cluster);
-    return cluster;
+    return this.#clusters.getOrInsertComputed(stack, start);
   }
 
   async sdk(stack: Stack, { runtime, voters }: Pick<KvClient, "runtime"> & { voters: number }): Promise<Started> {

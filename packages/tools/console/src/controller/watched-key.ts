@@ -59,13 +59,11 @@ export class WatchedKey {
   ): Promise<void> {
     const { clients, key } = this.#options;
     const name = `${consistency} observer in ${region}`;
-    const read =
-      this.#inFlight.get(name) ??
+    return this.#inFlight.getOrInsertComputed(name, () =>
       clients
         .use({ name, region, timeoutMs: VALUE_MS_MAX }, (kv) => kv.get(keyFromText(key), { consistency }))
         .then(onEntry, () => onEntry(null))
-        .finally(() => this.#inFlight.delete(name));
-    this.#inFlight.set(name, read);
-    return read;
+        .finally(() => this.#inFlight.delete(name)),
+    );
   }
 }

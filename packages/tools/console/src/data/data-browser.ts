@@ -169,8 +169,7 @@ export class DataBrowser implements DataApi, AsyncDisposable {
 
   async #submit(region: string | null, operation: Operation): Promise<Outcome> {
     validateOperation(operation);
-    const client = this.#clients.get(region) ?? this.#connect(region);
-    this.#clients.set(region, client);
+    const client = this.#clients.getOrInsertComputed(region, () => this.#connect(region));
     return await (await client).submit(operation);
   }
 

@@ -76,8 +76,7 @@ export class CommittedLog {
   }
 
   #take(by: DatacenterId, entry: Entry): void {
-    const ofEpoch = this.#seen.get(entry.epoch) ?? new Map<number, Seen>();
-    this.#seen.set(entry.epoch, ofEpoch);
+    const ofEpoch = this.#seen.getOrInsertComputed(entry.epoch, () => new Map<number, Seen>());
     const seen = ofEpoch.get(entry.index);
     if (seen === undefined) {
       ofEpoch.set(entry.index, { entry, by });

@@ -97,9 +97,7 @@ function cacheArcs(layout: MapLayout): (from: string, to: string) => Arc | null 
   const known = new Map<string, Arc | null>();
   return (from, to) => {
     const key = `${from} ${to}`;
-    const arc = known.get(key) ?? findPath(layout, from, to);
-    known.set(key, arc);
-    return arc;
+    return known.getOrInsertComputed(key, () => findPath(layout, from, to));
   };
 }
 
