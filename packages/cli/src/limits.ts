@@ -1,11 +1,7 @@
 // Limits and timeouts of the CLI, with units and rationale.
 
-/** Poll interval of `status --watch`: enough writes for a percentile, and slow enough to read. */
-export const STATUS_WATCH_INTERVAL_MS = 1_000;
 /** How long an audit report waits for the last verdicts: longer than replication to a distant region. Deliberate delays add to it. */
 export const AUDIT_VERDICTS_MS_MAX = 5_000;
-/** Poll interval during that wait. */
-export const AUDIT_POLL_INTERVAL_MS = 100;
 /** A node whose audit began this much later than the first node's has restarted since the audit started. */
 export const AUDIT_LATE_START_MS = 2_000;
 export const AUDIT_PREFIX_PARTS_DEFAULT = 1;
@@ -14,39 +10,23 @@ export const AUDIT_MIN_AGE_MS_MAX = 86_400_000;
 /** Per node; the report prints fewer. */
 export const AUDIT_EXAMPLES_DEFAULT = 100;
 export const AUDIT_EXAMPLES_SHOWN_MAX = 10;
-/** Redraw interval of the run view: fast enough to follow, with negligible load on the measured machine. */
-export const REDRAW_INTERVAL_MS = 200;
-/** Minimum interval between lines when the run view writes to a log. */
-export const PLAIN_LINE_INTERVAL_MS = 1_000;
 /** The longest interval: CI systems end a job that prints nothing for minutes. */
 export const PLAIN_LINE_INTERVAL_MS_MAX = 60_000;
 /** The longest --timeout of get, set, delete and list. */
 export const OPERATION_TIMEOUT_MS_MAX = 600_000;
-/** Launchers, npm and the terminal each forward a Ctrl-C: signals within this time count as one. */
-export const INTERRUPT_REPEAT_MS = 500;
-/** Time for `up | head` to close the pipe, in ms: the next write then fails and ends the command. */
-export const READER_PAUSE_MS = 250;
 /** The highest TCP port. */
 export const PORT_MAX = 65_535;
 /** Entries that `list` prints when no --limit is given: a terminal, not an export. */
 export const LIST_LIMIT_DEFAULT = 100;
 export const LIST_LIMIT_MAX = 1_000_000;
-/** A shorter lease expires between two of its renewals on a busy machine. */
-export const REGION_LEASE_MS_MIN = 500;
 /** The smallest staleness bound of the adversary, in ms: a shorter one reveals nothing. */
 export const ADVERSARY_BOUND_MS_MIN = 1;
-/** Long enough for a program that reads right after it wrote, short enough for a person who waits. */
-export const ADVERSARY_BOUND_MS_DEFAULT = 2_000;
 /** Lost keys that a failover names: what fits a line or two; --json has all. */
 export const LOST_KEYS_SHOWN_MAX = 5;
 /** Commands of a branch that `branch show` prints when no --limit is given. */
 export const BRANCH_LIMIT_DEFAULT = 100;
 export const BRANCH_LIMIT_MAX = 1_000_000;
 
-/** How often an import saves its position: --resume rewrites the records after it. */
-export const IMPORT_POSITION_INTERVAL_MS = 500;
-/** How often an import from a URL writes its progress to a log, in ms. */
-export const IMPORT_LOG_INTERVAL_MS = 10_000;
 /** How often an import closes a new store to raise its epoch, if it finds an expiry of keys in flight each time. */
 export const IMPORT_EPOCH_ATTEMPTS = 5;
 /** The longest `import --expire-in`, in ms: a hundred years. */
@@ -54,19 +34,11 @@ export const IMPORT_EXPIRE_IN_MS_MAX: number = 36_500 * 86_400_000;
 /** Timeout of one read or write of an export or import: allows for several elections. */
 export const TRANSFER_TIMEOUT_MS = 30_000;
 
-/** Long-poll timeout of `listen`. */
-export const LISTEN_POLL_MS = 20_000;
-/** A listener's retry delay, in ms: a few retries per election. */
-export const LISTEN_PAUSE_MS = 500;
-
 /** Time limit of `sim --shrink`, in ms, after which it keeps its best result: as long as a user will wait. */
 export const SHRINK_MS_MAX = 120_000;
 
 /** Workers of `sim --jobs`. Each has its own heap, so a typo must not start thousands. */
 export const SIM_JOBS_MAX = 256;
-
-/** Progress lines of `sim --seeds` when stderr is not a terminal: enough to follow, few enough for a CI log. */
-export const SIM_PROGRESS_LINES = 20;
 
 /** Lines of shell history that are kept. */
 export const SHELL_HISTORY_LINES_MAX = 1_000;
@@ -83,13 +55,8 @@ export const VALID_DAYS_MAX = 825;
 export const DAY_MS: number = 24 * 60 * 60 * 1000;
 /** Validity of a development CA, in ms: it outlasts several renewals of its certificates. */
 export const CA_VALID_MS: number = 3650 * DAY_MS;
-/** Certificates are backdated by this much, in ms, since another host's clock may be behind. */
-export const CERTIFICATE_BACKDATED_MS: number = 60 * 60 * 1000;
 /** Timeout for a token change to reach each datacenter, in ms: many round trips of the longest link. */
 export const TOKEN_SPREAD_MS_MAX = 5_000;
-
-/** Messages that `kvorum queue` lists unless told otherwise: one screen. */
-export const QUEUE_LISTED_DEFAULT = 20;
 
 /** A profile.json lists up to 20,000 calls of about 1 kB each when indented. */
 export const PROFILE_BYTES_MAX = 64 * 1024 * 1024;
@@ -105,12 +72,6 @@ export const REPORT_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Of `sweep --replicas`: with two datacenters each and the voters, a cluster that still simulates in minutes. */
 export const REPLICA_REGIONS_MAX = 12;
-
-/** The shortest `--retention`, in ms. It keeps bases several seconds apart. */
-export const ARCHIVE_RETENTION_MS_MIN = 60_000;
-
-/** A sampled run keeps about 150 MB of objects. With V8's default, garbage would add up to three times as much. */
-export const SAMPLED_HEAP_GROWTH_PERCENT = 100;
 
 /** For --processes: more than any topology has datacenters. */
 export const PROCESSES_MAX = 1_000;
@@ -129,8 +90,6 @@ export const COMPOSE_START = {
   /** How much of the output of Compose is kept for a failure. A first start prints about 200 lines. */
   outputLinesMax: 1_000,
 } as const;
-/** An import counts the target's other records for this long, or as long as it took itself. From a distant region each batch is a round trip. */
-export const IMPORT_COUNT_MS = 2_000;
 /** An import reads a file in chunks of about one batch, in bytes: each read wakes another thread. */
 export const IMPORT_CHUNK_BYTES: number = 512 * 1024;
 /** The changed metrics that `report compare` names without --details, so that they fit a screen with the checks. */

@@ -7,8 +7,10 @@ import type { ArchivePosition, ArchiveStatus } from "@kvorum/protocol";
 import type { Replica } from "@kvorum/replica";
 import { type ArchiveReport, archiveReportsPath, saveArchiveReports } from "@kvorum/storage";
 import { z } from "zod";
-import { ARCHIVE_DESTINATIONS_MAX, ARCHIVE_SAVE_INTERVAL_MS } from "./limits.ts";
+import { ARCHIVE_DESTINATIONS_MAX } from "./limits.ts";
 
+/** How often an archiver's position is saved, in ms. After a restart the node keeps this much more log. */
+const ARCHIVE_SAVE_INTERVAL_MS = 10_000;
 /** The report that release 0.3 stored has no destination. */
 const UNNAMED = "unnamed";
 

@@ -37,8 +37,11 @@ import type { BranchStore } from "@kvorum/replica";
 import { branchEntries } from "@kvorum/replica";
 import { mustFindBranch } from "./branch-commands.ts";
 import { BranchConflicts, type Conflict, type CurrentKeys, keysOf, nameOf, withGuards } from "./branch-conflicts.ts";
-import { BRANCH_APPLIED_POLL_MS, BRANCH_COMMIT_TIMEOUT_MS } from "./limits.ts";
+import { BRANCH_COMMIT_TIMEOUT_MS } from "./limits.ts";
 import { SurvivingCommits, type SurvivingLog } from "./surviving-commits.ts";
+
+/** How often a lagging node checks whether it has caught up, in ms. */
+const BRANCH_APPLIED_POLL_MS = 20;
 
 export interface BranchApplicationParts {
   readonly branches: BranchStore;

@@ -3,7 +3,9 @@
 import type { Replica } from "@kvorum/replica";
 import type { LmdbStores } from "@kvorum/storage";
 import type { Logger } from "pino";
-import { DIRECTORY_CHECK_INTERVAL_MS } from "./limits.ts";
+
+/** How often a node checks that its data directory still exists, in ms. It may acknowledge writes for this long after a deletion. */
+const DIRECTORY_CHECK_INTERVAL_MS = 1_000;
 
 interface DirectoryCheckOptions {
   readonly dataDirectory: string;

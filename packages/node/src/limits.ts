@@ -3,8 +3,6 @@ import { assert } from "@kvorum/base";
 import { REQUESTS_IN_FLIGHT_MAX } from "@kvorum/kv-connect";
 import { DRAIN_MS_MAX } from "@kvorum/replica";
 
-/** Terminals, npm and container engines each forward signals, so duplicates within this many ms count as one. */
-export const SIGNAL_REPEAT_MS = 500;
 /** Shutdown timeout, in ms: below the ten seconds that container engines wait. */
 export const STOP_MS_MAX = 9_000;
 
@@ -12,8 +10,6 @@ assert(DRAIN_MS_MAX < STOP_MS_MAX, "a graceful shutdown is not cut off");
 
 /** How long a reapplied branch commit may wait for a leader, in ms: two elections. */
 export const BRANCH_COMMIT_TIMEOUT_MS = 10_000;
-/** How often a lagging node checks whether it has caught up, in ms. */
-export const BRANCH_APPLIED_POLL_MS = 20;
 
 /** The largest injected wall-clock offset, in ms. More than an hour would test nothing new. */
 export const WALL_OFFSET_MS_MAX = 3_600_000;
@@ -64,8 +60,6 @@ export const HTTP2_CONNECTION_WINDOW_BYTES = 8 * 1024 * 1024;
 /** Grace period for in-flight responses at shutdown, in ms. Remaining connections are then closed. */
 export const HTTP_CLOSE_MS_MAX = 1_000;
 
-/** Minimum interval between log lines about rejected callers, in ms. */
-export const REFUSAL_LOG_INTERVAL_MS = 1_000;
 /** A datacenter with more unapplied entries than this is catching up. Above the backlog of a normal burst. */
 export const CAUGHT_UP_LAG_ENTRIES_MAX = 1_000;
 
@@ -80,23 +74,11 @@ export const CONNECTIONS_MAX_DEFAULT = 10_000;
 export const CONNECTIONS_MAX_MIN = 100;
 /** File descriptors that connections must leave for the log, the state and outgoing connections. */
 export const FILE_DESCRIPTORS_RESERVED = 256;
-/** A node exits if its state is corrupt again within this many ms of the start of a repair. */
-export const REPAIR_INTERVAL_MS_MIN = 60_000;
 
-/** How often an archiver's position is saved, in ms. After a restart the node keeps this much more log. */
-export const ARCHIVE_SAVE_INTERVAL_MS = 10_000;
 /** Destinations whose status a node keeps: far more than a cluster has. */
 export const ARCHIVE_DESTINATIONS_MAX = 64;
 
 /** Sampling of the scheduling delay stops with this many unread samples: five seconds, after which the scenario has ended. */
 export const UNREAD_SCHEDULING_SAMPLES_MAX = 100;
-/** How often a pause of the optimizer is reconsidered, in ms: several observations. */
-export const OPTIMIZER_PAUSE_CHECK_MS = 1_000;
 /** An observation takes no further batch of commits beyond this many: about 1 MB, and more than a leader commits between two. */
 export const OBSERVED_COMMITS_MAX = 20_000;
-
-/** A node compares its settings with the log this long after its start, by when it has heard of the changes that it missed. */
-export const SETTINGS_CHECK_DELAY_MS = 2_000;
-
-/** How often a node checks that its data directory still exists, in ms. It may acknowledge writes for this long after a deletion. */
-export const DIRECTORY_CHECK_INTERVAL_MS = 1_000;

@@ -6,8 +6,11 @@ import { CONTROL_DIRECTORY_VARIABLE, obeyControlFiles } from "@kvorum/runtime/pl
 import { destination, type Level, type Logger, pino } from "pino";
 import { type NodeConfig, readConfig, USAGE } from "./config.ts";
 import { flagsHelp } from "./config-help.ts";
-import { SIGNAL_REPEAT_MS, STOP_MS_MAX } from "./limits.ts";
+import { STOP_MS_MAX } from "./limits.ts";
 import { Supervisor } from "./supervise.ts";
+
+/** Terminals, npm and container engines each forward signals, so duplicates within this many ms count as one. */
+const SIGNAL_REPEAT_MS = 500;
 
 /** For the launcher, which calls it after it has saved the code cache. */
 export { tuneGarbageCollector } from "@kvorum/runtime";

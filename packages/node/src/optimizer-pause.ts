@@ -2,7 +2,9 @@
 // thresholds for minutes, and each node compiles them on the cores for which the measured operations wait.
 import { performance } from "node:perf_hooks";
 import { setOptimizing } from "@kvorum/runtime";
-import { OPTIMIZER_PAUSE_CHECK_MS } from "./limits.ts";
+
+/** How often a pause of the optimizer is reconsidered, in ms: several observations. */
+const OPTIMIZER_PAUSE_CHECK_MS = 1_000;
 
 export class OptimizerPause {
   readonly #setOptimizing: (isOn: boolean) => void;

@@ -6,7 +6,10 @@ import type { Member } from "@kvorum/raft";
 import type { ReplicaStatus } from "@kvorum/replica";
 import type { Logger } from "pino";
 import type { NodeConfig } from "./config.ts";
-import { SETTINGS_CHECK_DELAY_MS } from "./limits.ts";
+
+/** A node compares its settings with the log this long after its start, by when it has heard of the changes that it missed. */
+const SETTINGS_CHECK_DELAY_MS = 2_000;
+
 import { isCatchingUp } from "./readiness.ts";
 
 interface Settings {

@@ -2,7 +2,10 @@
 import { isStateCorrupt } from "@kvorum/replica";
 import type { Logger } from "pino";
 import type { NodeConfig } from "./config.ts";
-import { REPAIR_INTERVAL_MS_MIN } from "./limits.ts";
+
+/** A node exits if its state is corrupt again within this many ms of the start of a repair. */
+const REPAIR_INTERVAL_MS_MIN = 60_000;
+
 import { type RunningNode, startNode } from "./start-node.ts";
 
 interface SupervisorOptions {

@@ -12,7 +12,7 @@ import { waitUntil } from "../../support/wait-until.ts";
 
 /** A graceful shutdown waits for a flush this slow, up to its timeout. */
 const SLOW_FLUSH_MS = 4_000;
-/** Longer than the window in which duplicate signals count as one (packages/node/src/limits.ts). */
+/** Longer than the window in which duplicate signals count as one (SIGNAL_REPEAT_MS of the node). */
 const SIGNAL_INTERVAL_MS = 600;
 
 test("node: SIGTERM ends it with 0, and what was written is there after a restart", async () => {

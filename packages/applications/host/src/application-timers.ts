@@ -1,6 +1,9 @@
 // An application's setTimeout and setInterval on a virtual clock.
 import { AsyncLocalStorage } from "node:async_hooks";
-import { IMMEDIATE_DELAY_MS, TIMER_DELAY_MS_MAX } from "./limits.ts";
+import { TIMER_DELAY_MS_MAX } from "./limits.ts";
+
+/** The virtual time that an iteration of the event loop takes. If it took none, a loop that polls the clock would never end. */
+const IMMEDIATE_DELAY_MS = 0.01;
 
 /** What applications use of Node's Timeout and Immediate. */
 export interface Timer {

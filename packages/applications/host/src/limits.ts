@@ -1,8 +1,5 @@
 // Limits of an application on virtual time.
 
-/** The virtual time that an iteration of the event loop takes. If it took none, a loop that polls the clock would never end. */
-export const IMMEDIATE_DELAY_MS = 0.01;
-
 /** A longer delay counts as 1 ms, as in Node and Deno. */
 export const TIMER_DELAY_MS_MAX = 2 ** 31 - 1;
 
@@ -15,9 +12,6 @@ export const FILE_CHUNK_BYTES = 64 * 1024;
  */
 export const FETCH_WAIT_MS_MAX = 2_000;
 
-/** The delays before the retries of a failed cron job, as in Deno. */
-export const CRON_BACKOFF_MS: readonly number[] = [100, 1_000, 5_000, 30_000, 60_000];
-
 /** A real timer cannot wait for the next run of a monthly job. */
 export const CRON_SLEEP_MS_MAX = 86_400_000;
 
@@ -29,12 +23,3 @@ export const WORKER_ANSWER_MS_MAX = 1_000;
 
 /** Real time after which a worker that does not listen for messages counts as loaded. */
 export const WORKER_START_MS_MAX = 2_000;
-
-/** A worker without a probe is idle after this much real time without computing. Deno counts a thread's CPU time in steps of 10 ms. */
-export const WORKER_QUIET_MS = 50;
-
-/** The share of a core that counts as computing. Timers and the garbage collector use less, and a busy machine grants more. */
-export const WORKER_BUSY_CPU_SHARE = 0.05;
-
-/** How often a worker that blocks in Atomics.wait() looks for a ping. Each task of such a pool takes this much real time. */
-export const WORKER_POLL_MS = 5;

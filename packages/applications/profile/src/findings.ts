@@ -13,9 +13,13 @@ import {
 } from "./advice.ts";
 import { busyMs, endMs } from "./critical-path.ts";
 import type { WholeList } from "./events.ts";
-import { LIST_COST_ENTRIES, LOOP_CALLS_MIN } from "./limits.ts";
 import type { Finding, FindingKind } from "./profile.ts";
 import { RoundTripCounter } from "./round-trip-counter.ts";
+
+/** Two sequential calls from one line are often a helper that is used twice; three indicate a loop. */
+const LOOP_CALLS_MIN = 3;
+/** The cost of a list without a limit is stated for this many entries. */
+const LIST_COST_ENTRIES = 1_000;
 
 /** The slowest first. No call is in two findings about round trips. @param calls in the order in which they began */
 export function findingsOf(calls: Calls, wholeLists: readonly WholeList[], readSource: ReadSource): readonly Finding[] {

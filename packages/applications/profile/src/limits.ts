@@ -18,12 +18,6 @@ export const KEY_PATTERNS_MAX = 5_000;
 /** Written keys that later reads are compared with. Covers the replication lag at thousands of writes per second. */
 export const WRITTEN_KEYS_MAX = 10_000;
 
-/** Two sequential calls from one line are often a helper that is used twice; three indicate a loop. */
-export const LOOP_CALLS_MIN = 3;
-
-/** The cost of a list without a limit is stated for this many entries. */
-export const LIST_COST_ENTRIES = 1_000;
-
 /** Distinct keys whose accesses are counted, about 150 bytes each. Hot keys appear long before the limit. */
 export const COUNTED_KEYS_MAX = 100_000;
 

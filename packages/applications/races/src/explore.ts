@@ -1,7 +1,6 @@
 // explore(): reruns a test under the schedules that the consistency model allows, and reports the smallest one that fails.
 import { counted, isError, KvorumError } from "@kvorum/base";
 import type { Kv } from "@kvorum/sdk";
-import { RUNS_DEFAULT } from "./limits.ts";
 import { type CommonOptions, createWaits, describeFailure, functionsOf, invalid, validateOptions } from "./options.ts";
 import { diagnose } from "./report/diagnose.ts";
 import { formatRows, rowsOf } from "./report/format-trace.ts";
@@ -11,6 +10,9 @@ import { openKvIn, withRunner } from "./run/runner.ts";
 import { findApplicationLine } from "./run/stacks.ts";
 import { type Failure, follow, scheduleOf, type Trace } from "./run/trace.ts";
 import { type Coverage, describeCoverage, type Program, search, shrink } from "./search/search.ts";
+
+/** Runs of a search: about a second of CPU time. */
+const RUNS_DEFAULT = 1_000;
 
 /** One run: an empty store, and virtual time. */
 export interface World {

@@ -1,25 +1,11 @@
 // Bounds and defaults of the search.
 
-/** About a second of CPU time. */
-export const RUNS_DEFAULT = 1_000;
-/** Per pair of actions: ten actions are 55 pairs. */
-export const PAIR_RUNS_DEFAULT = 200;
-/** A pair with fewer schedules has not been checked: the serial orders come first, and then the likeliest races. */
-export const PAIR_RUNS_MIN = 8;
-/** Repetitions of the serial orders when their outcomes depend on values that a run does not control. */
-export const UNCONTROLLED_REPEATS = 8;
-/** Equal outcomes of one schedule, and of each serial order, that show that the application's memory does not affect them. */
-export const REPEATABLE_SAMPLES = 3;
-/** Outcomes of each that are compared otherwise. A value with two states then separates them by chance once in 30,000 times. */
+/** Outcomes of one schedule, and of each serial order, that are compared if the application's memory affects them. A value with two states then separates them by chance once in 30,000 times. */
 export const MEMORY_SAMPLES = 8;
 /** Stack frames that are searched for the function that made a decision, and that tell one source of random values from another. */
 export const STACK_FRAMES_MAX = 48;
 /** Pinned random values between two commits. Later ones vary, so that a loop that draws until it has distinct values ends. */
 export const PINNED_DRAWS_MAX = 500;
-/** A masked value that has at most this fraction of its serial size has lost a part. Ids vary less in length. */
-export const LOST_SIZE_FRACTION = 0.8;
-/** Enumeration gets the first runs to itself, because most races need one deviation. After that it alternates with random runs. */
-export const ENUMERATION_FIRST_RUNS = 100;
 /** Schedules that wait to be run, about 100 bytes each. */
 export const FRONTIER_SCHEDULES_MAX = 20_000;
 /** Snapshots that the runs of a search share. The cache is emptied when it is full. */
@@ -37,22 +23,14 @@ export const MISTAKE_EXAMPLES_MAX = 4;
 export const CHOICE_STEPS_MAX = 1_000;
 /** An actor that makes the same call this often without any write is polling, and the run becomes fair as well. */
 export const REPEATS_MAX = 100;
-/** Virtual time per step once polling makes no progress, so that deadlines pass and locks expire. */
-export const POLL_STEP_MS = 100;
 /** A run with more steps is an endless loop. */
 export const STEPS_MAX = 5_000;
 /** The same for calls outside together(), which may load a large fixture. */
 export const IMMEDIATE_CALLS_MAX = 200_000;
-/** Real time without progress after which a run is stuck: well below the 5 s at which test runners give up. */
-export const STUCK_AFTER_MS_DEFAULT = 2_000;
-/** The same while a known deadlock is shrunk. */
-export const STUCK_AGAIN_AFTER_MS = 20;
 /** Loading a module may include downloading its dependencies. */
 export const LOAD_TIMEOUT_MS = 60_000;
 /** Repetitions of a run that discovered real asynchronous work. One is enough unless that work is conditional. */
 export const RUN_ATTEMPTS_MAX = 5;
-/** Steps per iteration of the real event loop. A run leaves half a batch unused on average. */
-export const IMMEDIATES_PER_BATCH = 8;
 
 /** Where virtual time starts: fixed, so that a replay sees the same dates. */
 export const START_WALL_MS = Date.UTC(2026, 0, 1, 12);
@@ -62,17 +40,13 @@ export const CLOCK_SHIFT_MS = 86_400_000;
 export const REPLAY_CLOCK_SHIFT_MS = 2_003;
 /** How long a call may stay in flight while timers fire. Longer timeouts and leases do not expire during one call. */
 export const CALL_DELAY_MS_MAX = 1_000;
-/** How long a late expiry is postponed. */
-export const EXPIRY_DELAY_MS = 60_000;
 /** How long together() waits for delayed messages after its actors have finished: the default backoff schedule takes 96 s. */
 export const QUEUE_DRAIN_MS = 120_000;
 /** A timer with a longer delay does not fire after its request's response. */
 export const LATE_TIMER_DELAY_MS_MAX = 120_000;
 /** Timers that fire after one request's response. An interval never ends by itself. */
 export const LATE_TIMERS_MAX = 10;
-/** Real time for which a request's first replay waits for calls that followed its response in the recording, as after a file read. */
-export const FIRST_LATE_WAIT_MS = 1_000;
-/** The same in later replays: this, plus a multiple of the longest wait of the first. */
+/** How long later replays of a request wait for calls after its response: this, plus a multiple of the longest wait of the first. */
 export const LATE_WAIT_MS_MIN = 200;
 /** Commits that a failover may lose. */
 export const LOST_COMMITS_MAX = 3;
@@ -95,13 +69,9 @@ export const MISSED_WRITES_MAX = 8;
 export const FAILED_CALLS_PER_LINE_MAX = 3;
 /** Later calls that fail in a partition. It then heals, so that a retry loop without a limit ends. */
 export const PARTITION_CALLS_MAX = 20;
-/** The checks of strong reads and of failed calls get the time that the pairs leave, and at least this fraction of theirs. */
-export const CHECKS_TIME_FRACTION_MIN = 0.5;
 /** Of the commits that recreate recorded data: within the limits of one commit's keys and mutations. */
 export const RECORDED_BATCH_BYTES_MAX = 80_000;
 export const RECORDED_BATCH_MUTATIONS_MAX = 500;
-/** A shorter secret also occurs by chance, as part of other text. */
-export const SECRET_CHARS_MIN = 5;
 /** Real time without progress after which a replayed request waits for another one: this, plus a multiple of its time alone. */
 export const REPLAY_STUCK_AFTER_MS_MIN = 3_000;
 export const REPLAY_STUCK_FACTOR = 5;

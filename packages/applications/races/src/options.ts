@@ -1,9 +1,11 @@
 // The options that explore() and findRaces() share, and the errors that both report.
 import { isError, KvorumError } from "@kvorum/base";
-import { STUCK_AFTER_MS_DEFAULT } from "./limits.ts";
 import { formatValue } from "./report/format-value.ts";
 import type { RealWaits } from "./run/event-loop.ts";
 import type { Failure } from "./run/trace.ts";
+
+/** Real time without progress after which a run is stuck: well below the 5 s at which test runners give up. */
+const STUCK_AFTER_MS_DEFAULT = 2_000;
 
 export interface CommonOptions {
   /** The most schedules to run. Default: 1,000 for explore(), and 200 per pair for findRaces(). */

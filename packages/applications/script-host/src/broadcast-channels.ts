@@ -3,7 +3,10 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import type { Cluster } from "@kvorum/cluster";
 import { conditionsBetween, WanModel } from "@kvorum/wan";
 import { outsideScript } from "./context.ts";
-import { LINK_LOOK_INTERVAL_MS } from "./limits.ts";
+
+/** How often a broadcast in flight looks whether its link has changed, in ms: longer than any link without a fault takes. */
+const LINK_LOOK_INTERVAL_MS = 250;
+
 import type { ScriptHost } from "./script-host.ts";
 
 class Channel extends EventTarget {

@@ -1,7 +1,9 @@
 // The request that a play is waiting for. A play has no time limit, so only the progress can say why a run does not end.
 import type { ClusterClock } from "@kvorum/cluster";
 import type { RequestSummary } from "@kvorum/script-host";
-import { AWAITED_REQUEST_MS_MIN } from "./limits.ts";
+
+/** The progress names a request that the play has waited for this long, in ms. Most requests end sooner, even across continents. */
+const AWAITED_REQUEST_MS_MIN = 2_000;
 
 export class AwaitedRequest {
   readonly #inFlight: ReadonlySet<RequestSummary>;

@@ -13,7 +13,10 @@ import {
 } from "@kvorum/script-host";
 import { allowForDelay, longestDelayMsOf, type Topology } from "@kvorum/wan";
 import { type FunctionOperation, FunctionRecord } from "./function-record.ts";
-import { FUNCTION_GRACE_MS, JOB_DELAYED_RETRY_MS_MAX, JOB_RETRY_MS, QUEUE_IDLE_MS } from "./limits.ts";
+import { FUNCTION_GRACE_MS, JOB_DELAYED_RETRY_MS_MAX, QUEUE_IDLE_MS } from "./limits.ts";
+
+/** How long a run waits for the retry of a failed job after the load. It covers the first three of the default backoff schedule. */
+const JOB_RETRY_MS = 6_000;
 
 export interface JobRunnerOptions {
   readonly clock: ClusterClock;

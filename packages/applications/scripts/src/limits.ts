@@ -6,8 +6,6 @@ export const FUNCTION_GRACE_MS = 30_000;
 export const SCRIPT_HOOK_MS_MAX = 300_000;
 /** The queues count as drained when no handler has run for this long, in ms: several of the longest round trips. */
 export const QUEUE_IDLE_MS = 2_000;
-/** How long a run waits for the retry of a failed job after the load. It covers the first three of the default backoff schedule. */
-export const JOB_RETRY_MS = 6_000;
 /** The longest backoff that a run waits for if a deliberate delay may have caused the failure, in ms: the last of the default schedule. */
 export const JOB_DELAYED_RETRY_MS_MAX = 60_000;
 /** Kinds of exception that a report lists per function and region. More would not be read. */
@@ -19,6 +17,3 @@ export const REDIRECT_TARGETS_MAX = 10;
 export const ROUTES_MAX = 50;
 /** The calls of one request whose keys may name its route. A request that makes more repeats a loop. */
 export const ROUTE_NAMING_CALLS_MAX = 100;
-
-/** The progress names a request that the play has waited for this long, in ms. Most requests end sooner, even across continents. */
-export const AWAITED_REQUEST_MS_MIN = 2_000;

@@ -8,7 +8,10 @@ import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { durationMsBetween } from "../input/duration-argument.ts";
 import { CliCommand } from "../input/options.ts";
-import { ADVERSARY_BOUND_MS_DEFAULT, ADVERSARY_BOUND_MS_MIN } from "../limits.ts";
+import { ADVERSARY_BOUND_MS_MIN } from "../limits.ts";
+
+/** Long enough for a program that reads right after it wrote, short enough for a person who waits. */
+const ADVERSARY_BOUND_MS_DEFAULT = 2_000;
 
 interface AdversaryOptions extends OutputOptions {
   readonly cluster?: string;

@@ -41,7 +41,7 @@ import { durationMsBetween, wholeMsBetween } from "../input/duration-argument.ts
 import { lagOption, withLags } from "../input/lag-option.ts";
 import { CliCommand, integerBetween, processesOption, seedOption, TOPOLOGY_HELP } from "../input/options.ts";
 import { portOffsetOption } from "../input/port-offset-option.ts";
-import { ADVERSARY_BOUND_MS_MIN, READER_PAUSE_MS, REGION_LEASE_MS_MIN } from "../limits.ts";
+import { ADVERSARY_BOUND_MS_MIN } from "../limits.ts";
 import { restoreBackup } from "../operations/restore.ts";
 import type { Paint } from "../output/paint.ts";
 import { formatTable } from "../output/table.ts";
@@ -49,6 +49,11 @@ import { openOption } from "./console.ts";
 import { describeReadyCluster } from "./ready-block.ts";
 import { type ShownCluster, showCluster } from "./show-cluster.ts";
 import { type ClusterOptions, SEED_DEFAULT, upOptionsOf } from "./up-options.ts";
+
+/** Time for `up | head` to close the pipe, in ms: the next write then fails and ends the command. */
+const READER_PAUSE_MS = 250;
+/** A shorter lease expires between two of its renewals on a busy machine. */
+const REGION_LEASE_MS_MIN = 500;
 
 interface UpOptions extends OutputOptions, ClusterOptions {
   readonly data?: string;

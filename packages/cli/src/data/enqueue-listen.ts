@@ -13,7 +13,12 @@ import { reportCommit } from "../frame/commit-report.ts";
 import { type CommandReport, type OutputOptions, runCommand, runInterruptible } from "../frame/run-command.ts";
 import { wholeMsBetween } from "../input/duration-argument.ts";
 import { CLIENT_OPTIONS, CliCommand, collect, integerBetween } from "../input/options.ts";
-import { LISTEN_PAUSE_MS, LISTEN_POLL_MS } from "../limits.ts";
+
+/** Long-poll timeout of `listen`. */
+const LISTEN_POLL_MS = 20_000;
+/** A listener's retry delay, in ms: a few retries per election. */
+const LISTEN_PAUSE_MS = 500;
+
 import { requireCount } from "./require-count.ts";
 
 interface EnqueueOptions extends ClientOptions, OutputOptions {

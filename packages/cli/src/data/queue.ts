@@ -11,9 +11,11 @@ import type { CliContext } from "../frame/cli-context.ts";
 import type { ClientOptions } from "../frame/client.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { CliCommand, integerBetween } from "../input/options.ts";
-import { QUEUE_LISTED_DEFAULT } from "../limits.ts";
 import { formatTable } from "../output/table.ts";
 import { embeddedOption, findStore, type StoreOptions } from "./embedded-store.ts";
+
+/** Messages that `kvorum queue` lists unless told otherwise: one screen. */
+const QUEUE_LISTED_DEFAULT = 20;
 
 interface QueueOptions extends ClientOptions, StoreOptions, OutputOptions {
   readonly limit: number;

@@ -2,7 +2,9 @@
 // down gracefully; a second runs the last-resort handler and exits.
 //
 // Unwritable output also counts as a request: `| head` has exited, or the terminal was closed.
-import { INTERRUPT_REPEAT_MS } from "../limits.ts";
+
+/** Launchers, npm and the terminal each forward a Ctrl-C: signals within this time count as one. */
+const INTERRUPT_REPEAT_MS = 500;
 
 export const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 /** As a shell reports a process that SIGINT ended. */

@@ -18,7 +18,10 @@ import { InvalidArgumentError, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runInterruptible, writeReport } from "../frame/run-command.ts";
 import { CliCommand } from "../input/options.ts";
-import { ARCHIVE_RETENTION_MS_MIN } from "../limits.ts";
+
+/** The shortest `--retention`, in ms. It keeps bases several seconds apart. */
+const ARCHIVE_RETENTION_MS_MIN = 60_000;
+
 import { formatTable } from "../output/table.ts";
 
 interface ClusterOptions extends OutputOptions {

@@ -24,19 +24,11 @@ export const MEMORY_SETTINGS: ReplicaSettings = { ...DIRECTORY_SETTINGS, logKept
 
 /** Longest run of replica steps as microtasks, in ms. Bounds the delay of the program's timers; yielding is cheap. */
 export const MICROTASK_RUN_MS_MAX = 1;
-/** After the program has blocked the thread, a run may last this share of that time, so that a client's operation needs only one run. */
-export const MICROTASK_RUN_SHARE = 0.05;
-/** The bound of such a run, in ms. */
+/** The longest run of microtasks after the program has blocked the thread, in ms. */
 export const MICROTASK_LONG_RUN_MS_MAX = 50;
 
 /** The replica's clock counts at most this much of the delay of a timer or a step, in ms. A longer one means a blocked thread. */
 export const CALLBACK_DELAY_MS_MAX = 20;
-
-/** How often an open checks whether the compaction that it waits for has ended, in ms. */
-export const COMPACTION_POLL_INTERVAL_MS = 5;
-
-/** The maximum timer interval, in ms. The keep-alive timer fires every 24 days and does nothing. */
-export const KEEP_ALIVE_INTERVAL_MS = 2_147_483_647;
 
 /** Keys and values in flight at the replica. Further operations wait in order, without a bound, as in Deno. */
 export const IN_FLIGHT_BYTES_MAX = 16 * MIB;
@@ -55,16 +47,6 @@ export const RETRY_PAUSE_MS_MAX = 30;
 export const REFUSAL_WAIT_MS = LOCK_WAIT_MS;
 /** How long a backup waits for a chunk, in ms. It is generous, since a backup that fails must start again. */
 export const CHUNK_TIMEOUT_MS = 30_000;
-/** How often a holder checks that its address file is in place, in ms. */
-export const ADDRESS_CHECK_INTERVAL_MS = 1_000;
-/** How often a holder pauses its clients, and looks for blocked ones, in ms. Busy clients delay its exit by about this much. */
-export const CLIENT_CHECK_INTERVAL_MS = 250;
-/** A pause ends once this many polls in a row find the clients idle. By then the last timer of a read has fired too. */
-export const PAUSE_IDLE_POLLS = 3;
-/** The interval of those polls, in ms. */
-export const PAUSE_POLL_INTERVAL_MS = 1;
-/** A check or a poll that is this late, in ms, shows that the program has work of its own, so a pause would not let it exit. */
-export const PAUSE_LATE_MS = 100;
 /** A client that has read nothing of its outcomes at this many checks in a row is disconnected. */
 export const STALLED_CHECKS_MAX = 2;
 /** A pause waits this long for a client that reads nothing of its outcomes, in ms. Every other client waits with it. */
@@ -72,14 +54,10 @@ export const PAUSE_UNREAD_MS_MAX = 20;
 /** The largest write to a socket, in bytes. */
 export const SOCKET_WRITE_BYTES = 64 * 1024;
 
-/** How long a worker's helper process stays without a store, in ms, for a program that opens one per request. A new one takes about 100 ms. */
-export const HELPER_IDLE_MS = 2_000;
 /** The longest that a helper blocks its worker while it opens a store, in ms. */
 export const HELPER_CALL_MS_MAX = 20;
 /** How long a worker and its helper wait for each other at a named pipe, in ms. */
 export const HELPER_START_TIMEOUT_MS = 30_000;
-/** How often the worker tries that pipe, in ms. */
-export const HELPER_POLL_INTERVAL_MS = 5;
 
 assert(IN_FLIGHT_BYTES_MAX / OPERATION_BYTES_MIN < OPERATIONS_OPEN_MAX, "the replica accepts all that is in flight");
 assert(LOCAL_RAFT_TIMING.heartbeatIntervalMs * 3 <= LOCAL_RAFT_TIMING.electionTimeoutMs, "raft's relation holds");

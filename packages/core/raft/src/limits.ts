@@ -55,17 +55,8 @@ export const READ_BROADCAST_INTERVAL_MS = 10;
  */
 export const ROUNDS_UNCONFIRMED_MAX = 256;
 
-/**
- * Minimum interval between commit-index-only messages to one follower, in ms. A lone write's commit is sent at once;
- * under load the next append carries it, and this limits the extra messages to 200 per second.
- */
-export const COMMIT_NOTICE_INTERVAL_MS = 5;
-
 /** Heartbeats of an idle leader per election timeout: two in a row may be lost without causing an election. */
 export const IDLE_HEARTBEATS_PER_ELECTION_TIMEOUT = 4;
-
-/** A follower that responds to heartbeats but acknowledges nothing for this many heartbeat intervals is probed. */
-export const STALL_HEARTBEATS = 2;
 
 assert(READ_ROUNDS_IN_FLIGHT_MAX < ROUNDS_UNCONFIRMED_MAX, "a round with reads should find its send time");
 assert(APPEND_BYTES_MAX <= INFLIGHT_BYTES_MAX, "an append must fit into the window");

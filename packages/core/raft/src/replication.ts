@@ -4,17 +4,19 @@ import { addMs, createLogIndex, type DatacenterId, type InstantMs, type LogIndex
 import { isJoint } from "./configuration.ts";
 import type { Entry } from "./entry.ts";
 import type { FollowerProgress } from "./follower-progress.ts";
-import {
-  APPEND_BYTES_MAX,
-  COMMIT_NOTICE_INTERVAL_MS,
-  FOLLOWER_BATCH_INTERVAL_MS,
-  IDLE_HEARTBEATS_PER_ELECTION_TIMEOUT,
-  STALL_HEARTBEATS,
-} from "./limits.ts";
+import { APPEND_BYTES_MAX, FOLLOWER_BATCH_INTERVAL_MS, IDLE_HEARTBEATS_PER_ELECTION_TIMEOUT } from "./limits.ts";
 import { COMMIT_NOTICE_ROUND } from "./message.ts";
 import { majorityOf } from "./quorum.ts";
 import type { LeaderRole } from "./role.ts";
 import type { RaftState } from "./state.ts";
+
+/**
+ * Minimum interval between commit-index-only messages to one follower, in ms. A lone write's commit is sent at once;
+ * under load the next append carries it, and this limits the extra messages to 200 per second.
+ */
+const COMMIT_NOTICE_INTERVAL_MS = 5;
+/** A follower that responds to heartbeats but acknowledges nothing for this many heartbeat intervals is probed. */
+const STALL_HEARTBEATS = 2;
 
 /** Sends each follower what its window allows. Called once per takeReady, so entries proposed together are batched. */
 export function replicate(state: RaftState, role: LeaderRole): void {

@@ -3,13 +3,11 @@
 import { assert } from "@kvorum/base";
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import type { RaftTiming } from "@kvorum/raft";
-import {
-  CHECKPOINT_INTERVAL_MS_MIN,
-  LEADERSHIP_TRANSFER_MS_MAX,
-  OPERATIONS_OPEN_MAX,
-  SNAPSHOT_CHUNK_BYTES,
-} from "./limits.ts";
+import { LEADERSHIP_TRANSFER_MS_MAX, OPERATIONS_OPEN_MAX, SNAPSHOT_CHUNK_BYTES } from "./limits.ts";
 import type { ReplicaSettings } from "./replica-options.ts";
+
+/** Checkpoints start at least this far apart, in ms, unless the log is past its bound: one may copy the whole state. */
+const CHECKPOINT_INTERVAL_MS_MIN = 5000;
 
 /**
  * Voters are a few ms apart, so a 100 ms heartbeat is cheap. An election timeout of 1-2 s tolerates CPU starvation on

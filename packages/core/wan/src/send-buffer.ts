@@ -2,14 +2,14 @@
 // many bytes in the link's queue, and the rest waits here. So a bulk transfer cannot starve the other connections.
 // The arrival time of a message far back in the queue is not reported yet, because the link may become faster before it leaves.
 // A fault ends when it is healed: once it is milder, what it holds in flight arrives no later than a message sent at that moment.
-import {
-  ARRIVAL_FINAL_AHEAD_MS,
-  QUEUED_AHEAD_MS,
-  QUEUED_BYTES_PER_CONNECTION,
-  SEND_BUFFER_BYTES_MAX,
-} from "./limits.ts";
+import { QUEUED_BYTES_PER_CONNECTION, SEND_BUFFER_BYTES_MAX } from "./limits.ts";
 import { createLinkFlow, type LinkMessage, type LinkModel, type LinkSender, type Transmission } from "./link-model.ts";
 import type { LinkQueue } from "./link-queue.ts";
+
+/** A connection may add more this long before its last byte leaves, in ms, so that a fast link never runs dry. */
+const QUEUED_AHEAD_MS = 20;
+/** A message's arrival time is final this long before it leaves the queue, in ms. A bandwidth limit outlasts its end by at most this. */
+const ARRIVAL_FINAL_AHEAD_MS = 100;
 
 export interface SendBufferOptions {
   readonly link: LinkModel;

@@ -13,12 +13,3 @@ export const TRACES_PER_ENTRY_MAX = 16;
  * How long shutdown waits for the last spans to be exported. A collector that is down must not delay a rolling update.
  */
 export const FLUSH_MS_MAX = 1_000;
-
-/** Minimum interval between warnings about lost spans. */
-export const EXPORT_LOG_INTERVAL_MS = 60_000;
-
-/**
- * Spans resync to the wall clock once it differs this much from the monotonic estimate. Date.now() itself is off by up
- * to 1 ms.
- */
-export const CLOCK_STEP_MS_MIN = 2;

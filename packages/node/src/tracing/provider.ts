@@ -12,10 +12,11 @@ import {
 } from "@opentelemetry/sdk-trace";
 import type { Logger } from "pino";
 import { VERSION } from "../version.ts";
-import { EXPORT_LOG_INTERVAL_MS } from "./limits.ts";
 import type { TracingParts } from "./tracing.ts";
 import type { TracingSettings } from "./tracing-config.ts";
 
+/** Minimum interval between warnings about lost spans. */
+const EXPORT_LOG_INTERVAL_MS = 60_000;
 const EXPORTERS = {
   "http/protobuf": () => import("@opentelemetry/exporter-trace-otlp-proto"),
   "http/json": () => import("@opentelemetry/exporter-trace-otlp-http"),

@@ -1,7 +1,12 @@
 // The clock for spans. Monotonic clocks differ between machines, so each node converts its own timestamps and sends
 // none.
 import { monotonicNowMs } from "@kvorum/transport";
-import { CLOCK_STEP_MS_MIN } from "./limits.ts";
+
+/**
+ * Spans resync to the wall clock once it differs this much from the monotonic estimate. Date.now() itself is off by up
+ * to 1 ms.
+ */
+const CLOCK_STEP_MS_MIN = 2;
 
 export class SpanClock {
   #offsetMs = performance.timeOrigin + performance.now() - monotonicNowMs();

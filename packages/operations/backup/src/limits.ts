@@ -2,24 +2,12 @@
 
 /** The longest record to import: a 64 KiB value in the most verbose typed form, at about 30 bytes per byte. */
 export const RECORD_TEXT_BYTES_MAX = 4 * 1024 * 1024;
-/** The earliest expiry to import (March 1973), in ms since 1970: a smaller value was written in seconds. */
-export const EXPIRE_AT_MS_MIN = 100_000_000_000;
-/** Records that an export reads at once: each read is one snapshot. */
-export const EXPORT_BATCH_RECORDS = 500;
-/** Records that an export formats per event loop iteration: a few ms of work. */
-export const EXPORT_FORMAT_RECORDS = 100;
-/** Records per import batch; Deno's byte limits also apply. */
-export const IMPORT_BATCH_RECORDS = 500;
 /** A new store continues above a source up to this epoch. The rest is left for its own restores and failovers. */
 export const IMPORT_SOURCE_EPOCH_MAX = 0xf000;
 /** An import counts the target's other records up to this number, so that a small import does not scan a large database. */
 export const IMPORT_OTHER_RECORDS_MAX = 100_000;
 /** The first key parts that a summary lists: more than an application has kinds of record. Ids as first parts are countless. */
 export const IMPORT_PREFIXES_MAX = 100;
-/** Records per read from a KV Connect server: what Deno's own `list` asks for at most. A failed read halves it, down to 1 within its attempts. */
-export const REMOTE_PAGE_RECORDS = 500;
-/** Each page that arrives lets the next grow by this factor. On a link that is too slow, about one read in eight then fails. */
-export const REMOTE_PAGE_GROWTH = 1.1;
 /** Redirects of one metadata exchange. More than these are taken for a loop. */
 export const REMOTE_REDIRECTS_MAX = 10;
 /** Of such a server's error message: enough for a few sentences with a link. */
@@ -39,11 +27,6 @@ export const BACKUP_HEADER_BYTES = 4_096;
  * A chunk is about 256 KiB of rows (SNAPSHOT_CHUNK_BYTES of replica), or a single row: a larger size means corruption.
  */
 export const BACKUP_CHUNK_BYTES_MAX = 64 * 1024 * 1024;
-/**
- * A restore skips up to this share of the log indexes that are left, at first 2^42. Two restores of a million entries each then overlap with
- * a probability below one in a million, and a chain of a thousand restores leaves 10^11 indexes.
- */
-export const RESTORE_SKIP_SHARE = 1 / 64;
 /** How often the archiver writes a segment, in ms: a commit is restorable within two seconds. */
 export const ARCHIVE_INTERVAL_MS = 1_000;
 /** The archiver records that a cluster is idle once it has been for this long, in ms. */
@@ -55,8 +38,6 @@ export const ARCHIVE_CHECK_INTERVAL_MS = 30_000;
 /** The archiver's check lists this many objects per interval, in three requests. So a larger archive is listed less often, up to the maximum. */
 export const ARCHIVE_CHECK_OBJECTS = 3_000;
 export const ARCHIVE_LIST_INTERVAL_MS_MAX = 600_000;
-/** The log of this period is merged into one object, in ms: 2,016 objects a week, and every byte is rewritten only once. */
-export const ARCHIVE_MERGE_WINDOW_MS = 300_000;
 /** How long a stopping archiver may take to store the last commits, in ms: Docker kills it after 10 s. */
 export const ARCHIVE_DRAIN_MS_MAX = 9_000;
 /** Its poll interval meanwhile, in ms. */
@@ -67,12 +48,8 @@ export const ARCHIVE_VERIFY_PASSES_MAX = 5;
 export const ARCHIVE_CALL_MS_MAX = 5_000;
 /** Bytes of a base or of merged segments in one object. It bounds the archiver's memory, and no object needs a multipart upload. */
 export const ARCHIVE_PART_BYTES: number = 8 * 1024 * 1024;
-/** How far back a restore can go, in ms, unless the archive or the operator says otherwise. */
-export const ARCHIVE_RETENTION_MS_DEFAULT: number = 7 * 24 * 3_600_000;
 /** A shorter retention takes effect after the previous one has passed, or after this time, in ms: a mistake is noticed within a week. */
 export const ARCHIVE_GRACE_MS_MAX: number = 7 * 24 * 3_600_000;
-/** A node that lacks the archive's end has diverged if it is current this long after it, in ms. That allows for commits in flight and clock offsets. */
-export const ARCHIVE_DIVERGENCE_MS_MIN = 2_000;
 /** Bases per retention period. A restore replays at most this share of the period's log. */
 export const ARCHIVE_BASES_KEPT = 7;
 /** The parts of an unfinished base are removed after this time, in ms. Until then another archiver may be writing it. */

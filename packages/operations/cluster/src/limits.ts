@@ -7,10 +7,6 @@ export const POLL_INTERVAL_MS = 50;
 export const HOST_PAUSE_MS_DEFAULT = 10_000;
 /** Per-datacenter timeout of a status poll, in ms: a paused node must not delay the others' results. */
 export const POLL_TIMEOUT_MS = 500;
-/** A poll of some nodes includes the others this often, in ms, to notice a failover that another command has made. */
-export const FULL_POLL_INTERVAL_MS = 1_000;
-/** Poll interval during a region move: well below the write pause being measured. */
-export const MOVE_POLL_INTERVAL_MS = 30;
 /** Without a new step, the interval grows to this share of the time since the last one, and up to an election timeout. */
 export const MOVE_POLL_BACKOFF_SHARE = 0.25;
 export const MOVE_POLL_INTERVAL_MS_MAX = 1_000;
@@ -22,8 +18,6 @@ export const LEADERLESS_MS_MAX = 15_000;
 export const PROBE_INTERVAL_MS = 20;
 /** Timeout of a probe write; the cluster has no primary for the duration of a forced failover. */
 export const PROBE_TIMEOUT_MS = 60_000;
-/** The default timeout of a wait for the replicas, in ms, as in tests on virtual time: several elections. */
-export const CAUGHT_UP_MS_DEFAULT = 60_000;
 /** The start of a lag waits this long for earlier writes, in ms: several times what a replica needs after a restart or a change of its source. */
 export const LAG_START_MS_MAX = 5_000;
 /** A region that has not heard from the leader for this long is considered partitioned. */
@@ -36,10 +30,6 @@ export const FAULT_TARGETS_MAX = 256;
 export const CLOCK_STEP_MS_MAX = 3_600_000;
 /** Fewer voters have no majority once one is lost. */
 export const VOTERS_TO_LOSE_ONE_MIN = 3;
-/** How often a simulated outage checks its precondition: often enough to catch a planned failover halfway. */
-export const OUTAGE_POLL_MS = 100;
-/** The simulated operator's reaction time before each attempt at a forced failover. */
-export const OUTAGE_RETRY_MS = 1_000;
 /** How a certificate searches the log before a fork for the first attempts of retried commits. */
 export const RETRY_SEARCH = {
   /** Twelve times the SDK's default timeout, after which it stops retrying. */

@@ -13,8 +13,11 @@ import {
   withAdmin,
 } from "@kvorum/launchers";
 import type { LinkMeasurement, NodeStatus } from "@kvorum/protocol";
-import { DOCTOR_LINK_SAMPLES, DOCTOR_TIMEOUT_MS } from "./limits.ts";
+import { DOCTOR_TIMEOUT_MS } from "./limits.ts";
 import { type PortProbe, probeHandshake } from "./probe-port.ts";
+
+/** Pings on each link: enough for a median. */
+const DOCTOR_LINK_SAMPLES = 3;
 
 export interface Examination {
   readonly id: string;

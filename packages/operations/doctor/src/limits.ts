@@ -2,10 +2,6 @@
 export const DAY_MS: number = 24 * 60 * 60 * 1000;
 /** The doctor's timeout for a port or a link's pings, in ms: many intercontinental round trips. */
 export const DOCTOR_TIMEOUT_MS = 5_000;
-/** Pings on each link: enough for a median. */
-export const DOCTOR_LINK_SAMPLES = 3;
-/** Warn if a certificate expires sooner, in days: leaves time to renew it after a holiday. */
-export const CERTIFICATE_DAYS_MIN = 21;
 /** Warn if a replica's state is older, in ms: no network latency explains that. */
 export const DOCTOR_AGE_MS_MAX = 5_000;
 /** Warn if wall clocks differ by more, in ms: NTP keeps them ten times closer. */

@@ -8,11 +8,6 @@ export const NODE_START_TIMEOUT_MS = 30_000;
 export const CLUSTER_READY_TIMEOUT_MS = 60_000;
 /** A node finishes what is in flight and flushes after SIGTERM; one that takes longer is killed. */
 export const NODE_STOP_TIMEOUT_MS = 10_000;
-/**
- * Grace period when the whole cluster stops; then a second SIGTERM makes a node exit immediately. Exceeds the window in
- * which a node merges two signals (SIGNAL_REPEAT_MS of node), with a margin for late delivery.
- */
-export const CLUSTER_STOP_GRACE_MS = 800;
 /** After SIGKILL only the kernel is left to wait for. */
 export const NODE_KILL_TIMEOUT_MS = 5_000;
 /** Windows refuses to remove a mapped file until shortly after its process has ended. Node waits 100 ms more for each retry. */
@@ -28,8 +23,6 @@ export const PORT_MIN = 20_000;
 export const PORT_MAX = 32_767;
 /** A cluster's ports are contiguous: seven datacenters in three regions use 17. */
 export const PORT_BLOCK = 32;
-/** How long a block stays claimed for nodes that have yet to start, in ms: far longer than a start on a busy machine. */
-export const PORT_CLAIM_MS = 120_000;
 /** The first ports of `kvorum up` where they are free: those of the image, and of the manual's samples. */
 export const SAMPLE_GRPC_PORT = 7_400;
 export const SAMPLE_HTTP_PORT = 8_400;
@@ -43,14 +36,8 @@ export const STATUS_TIMEOUT_MS = 1_000;
 export const SLOW_STATUS_TIMEOUT_MS = 5_000;
 /** Timeout of the first status call to another host: DNS lookup, and intercontinental TCP and TLS handshakes. */
 export const HOST_DIAL_TIMEOUT_MS = 5_000;
-/** The calls that must bound a clock's offset before it is used, since the first includes connecting and others may meet load. */
-export const CLOCK_SAMPLES = 5;
-/** The rates of two quartz clocks differ by less than this share. */
-export const CLOCK_DRIFT_SHARE = 100e-6;
 /** How long a clock's offset is used without a new bound, in ms: it drifts by up to 2 ms in this time. */
 export const CLOCK_OFFSET_AGE_MS_MAX = 20_000;
-/** An offset that is still possible is corrected only by at least this much, in ms. No report shows a smaller error. */
-export const CLOCK_CORRECTION_MS_MIN = 1;
 /** Each of two wall clocks counts whole ms. */
 export const WALL_ROUNDING_MS = 2;
 export const SUSPENSION = {
@@ -69,8 +56,6 @@ export const FREEZE_ATTEMPTS_MAX = 3;
 export const ENGINE_LOOKUP_TIMEOUT_MS = 15_000;
 /** The order of a cluster's regions is recovered from the volumes of 0.9.0 or earlier by trying each. Seven regions have 5,040 orders. */
 export const ORDERED_REGIONS_MAX = 7;
-/** A starting cluster whose copies disagree for this long, in ms, needs an operator: longer than a voter waits for its peers. */
-export const COPY_PROBLEM_CONFIRMED_MS = 3_000;
 
 assert(POLL_INTERVAL_MS * 10 <= NODE_START_TIMEOUT_MS, "a starting node is polled several times before it is given up");
 assert(PORT_MIN % PORT_BLOCK === 0, "blocks of ports start at multiples of their size");

@@ -1,7 +1,7 @@
 // Finds and marks the percentiles that do not describe the cluster's latency.
 
 import type { Distribution } from "@kvorum/measurements";
-import { PERCENTILE_SAMPLES_MIN, SCHEDULING_DOMINANT_SHARE } from "./limits.ts";
+import { PERCENTILE_SAMPLES_MIN } from "./limits.ts";
 import { type Metric, metricOf } from "./metric-of.ts";
 import { PERCENTILES, type Percentile } from "./metrics.ts";
 import { distributionOf, REGION_METRICS, sampleCountOf } from "./region-metrics.ts";
@@ -10,6 +10,8 @@ import type { Scheduling } from "./report.ts";
 import type { Result } from "./results.ts";
 import type { Uncertainty } from "./uncertainty.ts";
 
+/** Scheduling delay dominates a percentile if its estimate is this share of the value. */
+const SCHEDULING_DOMINANT_SHARE = 0.5;
 const MARKS: Readonly<Record<Caveat, { readonly mark: string; readonly meaning: string }>> = {
   failed: { mark: "failed", meaning: "marks a percentile among the failed operations" },
   scheduling: { mark: "*", meaning: "mostly scheduling delay" },

@@ -15,7 +15,7 @@ import { isAmongFailures } from "./caveats.ts";
 import { resultText } from "./cells.ts";
 import type { Cdf } from "./distribution-schema.ts";
 import type { FunctionRow } from "./function-schema.ts";
-import { COMPARED_SAMPLES_MIN, DISTURBANCE_MS, LINK_TOLERANCE_FRACTION, LINK_TOLERANCE_MS } from "./limits.ts";
+import { LINK_TOLERANCE_FRACTION, LINK_TOLERANCE_MS } from "./limits.ts";
 import { outageLengthText } from "./outage-text.ts";
 import { distributionOf, isMeasured, REGION_METRICS } from "./region-metrics.ts";
 import type { RegionRow } from "./region-schema.ts";
@@ -24,6 +24,17 @@ import { findResult, type Result } from "./results.ts";
 import type { RouteRow } from "./route-schema.ts";
 import { type TwoSampleDistance, twoSampleDistance } from "./two-sample-distance.ts";
 import { scaled } from "./uncertainty.ts";
+
+/**
+ * When runs with faults are compared, samples closer than this count as one, in ms. With this value, one in twenty
+ * pairs of seeds of the library's scenarios is reported as different.
+ */
+const DISTURBANCE_MS = 200;
+/**
+ * A metric that only one of two runs has is a difference from this many samples on: all six fall in one run by chance
+ * once in 32 times.
+ */
+const COMPARED_SAMPLES_MIN = 6;
 
 export interface PercentileComparison {
   readonly a: number;

@@ -19,15 +19,8 @@ export const SATURATION = {
 } as const;
 /** Lag counts in an episode from this peak on, in ms. A restart, a lost packet or a busy machine causes less. */
 export const EPISODE_LAG_MS_MIN = 500;
-/**
- * Operations are slow if the median of a bucket is this many times the usual one and exceeds it by this many ms, in buckets that add up
- * to this duration. Jitter, a lost packet or a garbage collection causes less.
- */
-export const SLOWDOWN = { factorMin: 2, addedMsMin: 20, durationMsMin: 600 } as const;
 /** An effect that begins within this many ms of a fault's end belongs to its episode: a restart ends before its effects begin. */
 export const EPISODE_DELAY_MS_MAX = 1_000;
-/** Scheduling delay dominates a percentile if its estimate is this share of the value. */
-export const SCHEDULING_DOMINANT_SHARE = 0.5;
 /** With fewer samples, a high percentile is simply the maximum, and a median has no 95% confidence interval. */
 export const PERCENTILE_SAMPLES_MIN = { min: 1, p50: 6, p90: 10, p95: 20, p99: 100, p999: 1_000, max: 1 } as const;
 /**
@@ -39,16 +32,6 @@ export const SAMPLE_MS_SIM = 100;
 export const EPISODES_SHOWN_MAX = 3;
 /** Failed checks that the first paragraph of the first screen names. Each takes about two lines. */
 export const FAILED_CHECKS_SHOWN_MAX = 3;
-/**
- * When runs with faults are compared, samples closer than this count as one, in ms. With this value, one in twenty
- * pairs of seeds of the library's scenarios is reported as different.
- */
-export const DISTURBANCE_MS = 200;
-/**
- * A metric that only one of two runs has is a difference from this many samples on: all six fall in one run by chance
- * once in 32 times.
- */
-export const COMPARED_SAMPLES_MIN = 6;
 
 /** The targets of a function's redirects that its line names. report.json has more. */
 export const REDIRECTS_SHOWN_MAX = 3;

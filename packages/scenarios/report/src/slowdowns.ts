@@ -1,8 +1,14 @@
 // Finds in the series the periods in which a region's operations were much slower than usual, from a fault on.
 import { medianOf } from "@kvorum/measurements";
-import { EPISODE_DELAY_MS_MAX, SLOWDOWN } from "./limits.ts";
+import { EPISODE_DELAY_MS_MAX } from "./limits.ts";
 import type { Report } from "./report.ts";
 import type { ClientPoint } from "./series-schema.ts";
+
+/**
+ * Operations are slow if the median of a bucket is this many times the usual one and exceeds it by this many ms, in buckets that add up
+ * to this duration. Jitter, a lost packet or a garbage collection causes less.
+ */
+const SLOWDOWN = { factorMin: 2, addedMsMin: 20, durationMsMin: 600 } as const;
 
 export interface Slowdown {
   readonly region: string;

@@ -1,5 +1,8 @@
 // The start of each phase of a run, and the resolution of its series.
-import { FULLY_SAMPLED_MS_MAX, SERIES_BUCKET_MS_MIN, SERIES_POINTS_MAX } from "./limits.ts";
+import { FULLY_SAMPLED_MS_MAX, SERIES_POINTS_MAX } from "./limits.ts";
+
+/** The finest bucket of a series, in ms. */
+const SERIES_BUCKET_MS_MIN = 100;
 
 /** A part of a run. `probe`: the window of the visibility probes. */
 export interface ScenarioPhase {

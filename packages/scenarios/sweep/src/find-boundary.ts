@@ -5,8 +5,13 @@
 // and the search first tries the two values at which bisection would end. A prediction only chooses values: every answer is measured.
 
 import { magnitudeOf, type SettingRange, type SettingValue, spreadOver } from "@kvorum/scenario/settings";
-import { FIND_BISECTIONS_MAX, FIND_PRECISION, FIND_PREDICTED_POINTS_MAX, FIND_SCAN_POINTS } from "./limits.ts";
+import { FIND_BISECTIONS_MAX, FIND_PREDICTED_POINTS_MAX } from "./limits.ts";
 import type { Capacity } from "./predict-capacity.ts";
+
+/** Values that a search tries across its range before it bisects. */
+const FIND_SCAN_POINTS = 6;
+/** A search ends when its interval is this share of its upper end: seeds differ by about as much. */
+const FIND_PRECISION = 0.03;
 
 type Interval = readonly [SettingValue, SettingValue];
 

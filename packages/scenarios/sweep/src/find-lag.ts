@@ -5,9 +5,14 @@
 // - An application has several bugs, so each distinct failure gets its own limit. They share the scan, and every point counts for all.
 import { magnitudeOf, type SettingRange, type SettingValue, settingValueOf } from "@kvorum/scenario/settings";
 import { type Boundary, boundaryOf, changesOf, findMiddle, type Outcomes } from "./find-boundary.ts";
-import { LAG_LIMITS_MAX, LAG_RANGE_MS, LAG_SCAN_STEPS } from "./limits.ts";
+import { LAG_LIMITS_MAX } from "./limits.ts";
 import { failuresOf, isNewFailure, type PointFailure } from "./point-failures.ts";
 import type { SweepPoint } from "./sweep-point.ts";
+
+/** The widest default range of a search for lag, in ms. Deno Deploy documented a typical lag of under 10 s, and later of under 5 s. */
+const LAG_RANGE_MS = { low: 10, high: 10_000 };
+/** That search scans these multiples of each power of ten, so it finds every range of failures whose ends differ by a factor of 2.5. */
+const LAG_SCAN_STEPS: readonly number[] = [1, 2, 5];
 
 /** Two neighbouring lags, between which failures begin that no lower lag has. */
 export interface LagLimit {

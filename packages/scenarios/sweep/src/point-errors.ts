@@ -2,7 +2,9 @@
 import { mustExist, sumOf } from "@kvorum/base";
 import { type FunctionRow, groupExceptions, type Report } from "@kvorum/report";
 import { placeOf } from "@kvorum/wan";
-import { LAG_ERROR_RISE_MIN } from "./limits.ts";
+
+/** An error that also occurs without lag counts if its share rises by this many standard errors. Chance does that in 1 of 700 comparisons. */
+const LAG_ERROR_RISE_MIN = 3;
 
 /** One kind of error of a function in one region, or of a job in any, over all seeds. */
 export interface PointError {

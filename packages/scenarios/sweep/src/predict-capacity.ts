@@ -2,7 +2,10 @@
 
 import { MACHINE_SATURATION } from "@kvorum/scenario/internals";
 import { magnitudeOf } from "@kvorum/scenario/settings";
-import { FIND_PROPORTIONAL_SHARE_MIN } from "./limits.ts";
+
+/** A utilization counts as proportional to a setting if the setting accounts for at least this share of it. */
+const FIND_PROPORTIONAL_SHARE_MIN = 0.75;
+
 import { findMetric, type SweepPoint } from "./sweep-point.ts";
 
 /** Of a setting that adds load. */

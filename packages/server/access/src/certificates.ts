@@ -4,9 +4,13 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createSecureContext } from "node:tls";
 import { decodeText, KvorumError } from "@kvorum/base";
-import { CERTIFICATE_LOOK_INTERVAL_MS } from "./limits.ts";
 import { performMutualHandshake } from "./mutual-handshake.ts";
 import { hasPeerName } from "./peer-name.ts";
+
+/**
+ * TLS file polling interval, in ms. The files are not watched, because Kubernetes and others swap a directory symlink.
+ */
+const CERTIFICATE_LOOK_INTERVAL_MS = 2_000;
 
 /** Paths or PEM contents. `cert` may include intermediates, and `ca` may contain several CAs. */
 export interface TlsParts {

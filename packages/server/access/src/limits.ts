@@ -12,7 +12,3 @@ export const TOKEN_DATABASES_MAX = 16;
 export const TOKEN_CACHE_MS = 100;
 /** How long a token change may wait for a leader, in ms: one election. */
 export const TOKEN_COMMIT_TIMEOUT_MS = 4_000;
-/**
- * TLS file polling interval, in ms. The files are not watched, because Kubernetes and others swap a directory symlink.
- */
-export const CERTIFICATE_LOOK_INTERVAL_MS = 2_000;

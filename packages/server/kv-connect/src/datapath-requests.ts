@@ -29,8 +29,10 @@ import type {
   KvValue as KvValueMessage,
   Mutation as MutationMessage,
 } from "./gen/datapath.ts";
-import { CLOCK_TOLERANCE_MS, EXPIRE_AT_MS_MAX } from "./limits.ts";
+import { EXPIRE_AT_MS_MAX } from "./limits.ts";
 
+/** Allowed clock skew between the leader and this node when validating an enqueue's time, in ms. */
+const CLOCK_TOLERANCE_MS = 60_000;
 const KEY_TOO_LONG = "A key exceeds the key size limit.";
 const VALUE_TOO_LONG = "A value exceeds the value size limit.";
 const VALUE_TOO_DEEP = `A value is nested deeper than ${VALUE_DEPTH_MAX} levels.`;

@@ -24,9 +24,6 @@ export const READS_IN_FLIGHT_ENTRIES_MAX = READ_ENTRIES_MAX;
 /** Maximum metadata request, in bytes. It contains only the client's supported versions. */
 export const METADATA_BODY_BYTES_MAX = 4_096;
 
-/** Metadata lifetime, in ms. npm's client refreshes five minutes before expiry, and Deno every minute. */
-export const METADATA_VALID_MS = 24 * 60 * 60 * 1_000;
-
 /**
  * Commit timeout, in ms, including retries after an unknown outcome. Covers a datacenter restart or a forced failover's
  * wait for the region lease. A client's own retry could not be deduplicated; neither client times out earlier.
@@ -35,8 +32,6 @@ export const COMMIT_MS_MAX = 60_000;
 /** Delay before a retry, in ms. */
 export const RETRY_PAUSE_MS = 100;
 
-/** A watch's long-poll duration, in ms. A poll that ends without a change sends a ping, as in the reference server. */
-export const WATCH_POLL_MS = 5_000;
 /** In-flight frames per watch. Beyond this the next frame waits, and changes are coalesced. */
 export const WATCH_FRAMES_IN_FLIGHT_MAX = 32;
 
@@ -51,9 +46,6 @@ export const HEADERS_BYTES = 200;
 
 /** Maximum message nesting, including unknown groups. The protocol needs three levels. */
 export const MESSAGE_DEPTH_MAX = 100;
-
-/** Allowed clock skew between the leader and this node when validating an enqueue's time, in ms. */
-export const CLOCK_TOLERANCE_MS = 60_000;
 
 /** The latest expiry time of a value, in ms since 1970: the largest six-byte number, in the year 10889. */
 export const EXPIRE_AT_MS_MAX = 2 ** 48 - 1;

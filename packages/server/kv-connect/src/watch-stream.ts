@@ -16,9 +16,12 @@ import { type ClientLink, departure } from "./client-link.ts";
 import type { TaggedClient } from "./client-tags.ts";
 import { encodeWatchFrame, PING_FRAME } from "./datapath-responses.ts";
 import type { ResponseWriter } from "./http-messages.ts";
-import { HEADERS_BYTES, RETRY_PAUSE_MS, WATCH_FRAMES_IN_FLIGHT_MAX, WATCH_POLL_MS } from "./limits.ts";
+import { HEADERS_BYTES, RETRY_PAUSE_MS, WATCH_FRAMES_IN_FLIGHT_MAX } from "./limits.ts";
 import type { Caller, OperationHandler } from "./operation-handler.ts";
 import type { EndpointKind } from "./target.ts";
+
+/** A watch's long-poll duration, in ms. A poll that ends without a change sends a ping, as in the reference server. */
+const WATCH_POLL_MS = 5_000;
 
 export interface WatchOptions {
   readonly keys: readonly Uint8Array[];

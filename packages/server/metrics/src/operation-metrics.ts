@@ -5,7 +5,9 @@ import { mustExist } from "@kvorum/base";
 import { isTimed, OPERATION_LABELS, type OperationLabel, type OutcomeLabel } from "@kvorum/kv";
 import { Counter, type Registry } from "@prometheus-io/client";
 import { DurationBuckets, registerHistogram } from "./duration-buckets.ts";
-import { OPERATION_BUCKETS_MS } from "./limits.ts";
+
+/** In ms. Covers a local read, a commit across an ocean, and up to twice the default timeout. */
+const OPERATION_BUCKETS_MS = [0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 150, 250, 500, 1_000, 2_500, 5_000, 10_000];
 
 interface Tally {
   readonly outcomes: Map<OutcomeLabel, number>;

@@ -33,8 +33,6 @@ const OUTCOME_BYTES_MAX = READ_ENTRIES_MAX * (2 * KEY_STORED_BYTES_MAX + VALUE_B
 /** The largest gRPC message that either side accepts: a frame that ends with the largest response. */
 export const MESSAGE_BYTES_MAX = OUTCOME_BYTES_MAX + SESSION_FRAME_BYTES + MEBIBYTE;
 
-/** The default limit of a range (kv.proto). */
-export const RANGE_LIMIT_DEFAULT = 100;
 /**
  * The entries of a read's ranges without a limit have this many bytes at most. gRPC libraries reject a message above 4 MiB by default;
  * the rest is for the read's keys, and for the one entry that each range returns in any case.
@@ -67,9 +65,6 @@ export const APPLY_BRANCH_TIMEOUT_MS = 3_600_000;
 /** A 100 GiB state takes three hours at 10 MiB/s. A slower reader would hold a snapshot open for too long. */
 export const READ_STATE_TIMEOUT_MS = 6 * 3_600_000;
 
-/** Added to a link measurement's time limit at the node, to cover the call itself. */
-export const MEASURE_GRACE_MS = 2_000;
-
 /** Default samples per link and duration of a measurement (admin.proto). */
 export const MEASURE_SAMPLES_DEFAULT = 15;
 export const MEASURE_TIMEOUT_MS_DEFAULT = 6_000;
@@ -93,8 +88,6 @@ export const CONNECTION_WINDOW_BYTES = 2 * STREAM_WINDOW_BYTES;
 
 /** How soon a name is resolved again when its address does not respond, since the node may have moved. */
 export const LOOKUP_INTERVAL_MS = 500;
-/** How long a lookup may take before the name's last addresses are used, in ms: more than DNS across an ocean, less than a dial. */
-export const LOOKUP_FALLBACK_MS = 400;
 /**
  * The size of libuv's pool: the default, which stays available for file I/O, and a maximum that suffices for 62 names.
  */

@@ -14,11 +14,14 @@ import type {
   WatchResponse,
 } from "./gen/kv.ts";
 import { keyBoundFromMessage, keyFromMessage, keyPartsToMessage } from "./key-message.ts";
-import { ENTRY_OVERHEAD_BYTES, RANGE_LIMIT_DEFAULT, RANGES_DEFAULT_BYTES_MAX } from "./limits.ts";
+import { ENTRY_OVERHEAD_BYTES, RANGES_DEFAULT_BYTES_MAX } from "./limits.ts";
 import { databaseFromMessage, timeoutMsFromMessage } from "./request-fields.ts";
 import type { MessageInit } from "./services.ts";
 import { encodingToMessage } from "./value-message.ts";
 import { bookmarkFromMessage } from "./versionstamp-message.ts";
+
+/** The default limit of a range (kv.proto). */
+const RANGE_LIMIT_DEFAULT = 100;
 
 type ReadOperation = Extract<Operation, { readonly kind: "read" }>;
 type ReadOutcome = Extract<Outcome, { readonly kind: "read" }>;

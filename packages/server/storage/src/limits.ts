@@ -41,8 +41,6 @@ export const JOINED_MS_MAX = 250;
 export const JOINED_STORES_MAX = 4;
 /** Row bytes that trigger an immediate commit: a few thousand small rows, each of which may pin a page in memory. */
 export const JOINED_BYTES_MAX: number = 256 * 1024;
-/** A snapshot reads at most this many times as many rows as in its previous read, since the next rows may be much larger. */
-export const SNAPSHOT_FETCH_GROWTH = 4;
 /** Snapshots that are open at once, for replicas and backups. Each takes one of LMDB's 126 readers. */
 export const STATE_SNAPSHOTS_MAX = 16;
 /** While a snapshot is open, the file may grow by this share of the disk's spare space: its checkpoint needs as much again. */
@@ -55,20 +53,12 @@ export const COPY_STEP_BYTES: number = 8 * 1024 * 1024;
 export const BACKGROUND_FLUSH_BYTES: number = 4 * COPY_STEP_BYTES;
 /** Rows that a scrub or a rewrite reads in one step, in bytes: a few milliseconds. */
 export const SCAN_STEP_BYTES: number = 256 * 1024;
-/** Interval of the background scrub's steps and of the check for free pages, in ms. The scrub covers about 1 GB an hour. */
-export const MAINTENANCE_INTERVAL_MS = 1_000;
-/** Intervals between two passes of the scrub: ten minutes, so that a small state is not read all the time. */
-export const SCRUB_PAUSE_STEPS = 600;
-/** Intervals to wait before retrying a rewrite that failed for lack of space. */
-export const REWRITE_RETRY_STEPS = 10;
 /**
  * Bytes of free pages that trigger a rewrite of the state, if they are also half of its file. Less is not worth a copy.
  */
 export const REWRITE_FREE_BYTES_MIN: number = 32 * 1024 * 1024;
 /** Changes that a frozen state holds in memory before writes are refused, in bytes. */
 export const FROZEN_BYTES_MAX: number = 16 * 1024 * 1024;
-/** Rows per commit when it thaws: the space that a commit reserves grows with its rows. */
-export const THAW_COMMIT_ROWS = 16;
 /**
  * A failed write with fewer free bytes than this is reported as a full disk, since LMDB reports a short write as EIO.
  */
@@ -78,16 +68,10 @@ export const DISK_FULL_FREE_BYTES_MAX = 1 << 20;
  * memory, which can be after a supervisor has started the next one.
  */
 export const LOCK_WAIT_MS = 2_000;
-/** Interval between attempts meanwhile, in ms. */
-export const LOCK_POLL_INTERVAL_MS = 25;
 /** Attempts to acquire the lock of a data directory under contention. */
 export const LOCK_ATTEMPTS_MAX = 8;
 /** Random backoff between attempts, in ms: much longer than one attempt. */
 export const LOCK_BACKOFF_MS_MAX = 50;
-/** How much rounding can make two views of a file's time differ, in ms. */
-export const FILE_TIME_MS = 1;
-/** The same through a mount that shows whole seconds. FAT has steps of two. */
-export const COARSE_FILE_TIME_MS = 2_000;
 /** Unrelated file systems share the inode numbers up to this one: a root has 1 or 2, and 256 on Btrfs. */
 export const RESERVED_INODE_MAX = 256;
 /** Children or records per node of the memory store's tree: small copies per write, a depth of 4 at 10^6 records. */
@@ -102,8 +86,6 @@ assert(TREE_NODE_ITEMS_MAX >= 4, "a tree node must be splittable into two of at 
 /** The largest injected flush delay, in ms. Beyond several election timeouts a disk is effectively dead. */
 export const FLUSH_DELAY_MS_MAX = 10_000;
 
-/** The share of a disk that is left free, for writes that are in flight when it becomes full. */
-export const MARGIN_SHARE: number = 1 / 16;
 /**
  * Bounds of that margin, in bytes: at least the largest entry, and at most the space that a follower's 8 MiB window
  * uses in log and state.
@@ -112,8 +94,6 @@ export const MARGIN_BYTES_MIN: number = 1024 * 1024;
 export const MARGIN_BYTES_MAX: number = 64 * 1024 * 1024;
 /** Approximate disk bytes per entry byte: one in the log, and two in the state's half-full pages. */
 export const DISK_BYTES_PER_ENTRY_BYTE = 3;
-/** Free-space polling interval, in ms: an idle store rarely wakes, and blocked writes resume promptly. */
-export const SPACE_CHECK_INTERVAL_MS = 250;
 /**
  * Free space is also polled after this many entry bytes: one system call per thousand small writes, well within the
  * minimum margin.
@@ -129,8 +109,6 @@ export const BALLAST_STEP_BYTES: number = 32 * 1024;
 export const BALLAST_KEPT_BYTES: number = 8 * BALLAST_STEP_BYTES;
 /** Bytes of zeros per write: enough to amortize the system call. */
 export const PAD_WRITE_BYTES: number = 1024 * 1024;
-/** A commit's fixed overhead in pages: the paths to the roots of its tables, and LMDB's free list. */
-export const COMMIT_PAGES = 16;
 /** Zeros preallocated in the state's file, in bytes: at least a few small commits, at most a few ms of writing. */
 export const SPARE_BYTES_MIN: number = 512 * 1024;
 export const SPARE_BYTES_MAX: number = 8 * 1024 * 1024;

@@ -2,7 +2,10 @@
 import { successorOf } from "@kvorum/base";
 import type { StateReader, StateTable } from "@kvorum/kv";
 import type { StateRow } from "@kvorum/replica";
-import { KEY_SIZE_BYTES_MAX, SNAPSHOT_FETCH_GROWTH } from "./limits.ts";
+import { KEY_SIZE_BYTES_MAX } from "./limits.ts";
+
+/** A snapshot reads at most this many times as many rows as in its previous read, since the next rows may be much larger. */
+const SNAPSHOT_FETCH_GROWTH = 4;
 
 /** The applied position, in `meta`, comes last. */
 export const TABLES: readonly StateTable[] = ["records", "databases", "queue", "timers", "dedup", "meta"];

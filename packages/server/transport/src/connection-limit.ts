@@ -4,7 +4,16 @@
 // accepted, and at the limit the oldest one without a slot is closed. A connection gets a slot, if one is free, with
 // its first authorized request.
 import type { Socket } from "node:net";
-import { CLIENT_CONNECTIONS_SHARE, CONNECTION_LIMIT_MEMORY_MS } from "./limits.ts";
+
+/**
+ * The clients' share of a port's connection limit. The rest is for peers, and for new connections until their first
+ * request.
+ */
+const CLIENT_CONNECTIONS_SHARE = 0.9;
+/**
+ * How long a port is reported as at its limit after evicting a connection, in ms: long enough for an operator to check.
+ */
+const CONNECTION_LIMIT_MEMORY_MS = 60_000;
 
 type Endpoint = Pick<Socket, "remoteAddress" | "remotePort">;
 

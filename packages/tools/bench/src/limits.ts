@@ -63,16 +63,6 @@ export const LEARNERS = [2, 4, 8, 12] as const;
 export const KEY_COUNTS = [10_000, 100_000, 1_000_000] as const;
 /** Opt-in: filling the largest store takes minutes and 3 GB of disk. */
 export const KEY_COUNTS_LARGE = [...KEY_COUNTS, 10_000_000] as const;
-/** Writes in the log at a restart; the embedded store compacts its log at 64 MiB. */
-export const LOG_WRITES = [1_000, 10_000, 100_000, 300_000] as const;
-
-/** How often a store is opened: odd, since the median is reported. */
-export const OPENINGS = 3;
-/**
- * JIT warm-up per operation before a store is filled, in ms. Otherwise filling a large store would warm the program up
- * more than filling a small one, which would seem slower.
- */
-export const COMPILE_MS = 3_000;
 
 /** Durations for one point of a curve. */
 export const GROWTH_FULL_PLAN: SideBySidePlan = { warmupMs: 2_000, windowMs: 1_000, rounds: 3 };
@@ -85,16 +75,10 @@ export const GROWTH_QUICK_PLAN: SideBySidePlan = { warmupMs: 1_000, windowMs: 30
  */
 export const FEATURES_FULL_PLAN = { warmupOperations: 3_000, windowCpuMs: 300, rounds: 2 };
 export const FEATURES_QUICK_PLAN = { warmupOperations: 100, windowCpuMs: 100, rounds: 1 };
-/** How long a client runs between two checks of that time, in ms. */
-export const FEATURE_SLICE_MS = 100;
 
 /** Records of the import by URL, unless the user sets a count. */
 export const IMPORT_FULL_RECORDS = 1_000_000;
 export const IMPORT_QUICK_RECORDS = 100_000;
-/** Interleaved imports from each source: odd, since the median is reported. */
-export const IMPORT_ROUNDS = 3;
-/** How often the heap of an import is collected and measured, in ms. */
-export const HEAP_SAMPLE_INTERVAL_MS = 250;
 
 /** Pause between windows, so that the backlog of one is not measured in the next. */
 export const SETTLE_MS = 100;

@@ -25,9 +25,6 @@ export const REGIONS_MAX = 5;
 /** Runs that the shrinker may spend on one failing seed: two minutes at 0.2 s each. */
 export const SHRINK_RUNS_MAX = 600;
 
-/** Flushes take half to one and a half times their usual time, so that they complete in varying order. */
-export const FLUSH_JITTER_SHARE = 0.5;
-
 /** Each disk draws one size of log files, in bytes: from a few groups, so that it often rolls over, to many blocks with tail copies. */
 export const LOG_FILE_BYTES_CHOICES: readonly number[] = [1_000, 6_000, 20_000, 100_000];
 
@@ -150,17 +147,6 @@ export const SEQUENCE = {
   repairRoundsMax: 30,
   /** A remedy may be needed again after another, and waiting counts as one. */
   remedyAttemptsMax: 4,
-} as const;
-
-/** Deliberate delays of regions, in virtual ms. */
-export const DELAYS = {
-  /** The share of the runs that have any, and in those the share of the regions. The primary's takes effect after a failover. */
-  runShare: 0.4,
-  regionShare: 0.7,
-  /** From less than a link's delay to more than the region lease. A run waits for it whenever the replicas must agree. */
-  ofRunsMs: [30, 400, 2_000, 12_000],
-  /** No command and no remedy may wait for a delay, so the longest is drawn too. */
-  ofSequencesMs: [400, 2_000, 12_000, 600_000, 600_000],
 } as const;
 
 /** A bad quartz is off by 0.01 %, a virtual machine's clock under load by ten times that. */

@@ -21,17 +21,11 @@ export const STATUS_TIMEOUT_MS = 1_000;
 /** An election takes less than 5 s while a majority of voters is up; the rest is for a busy machine. */
 export const LEADER_TIMEOUT_MS = 15_000;
 
-/** Grace period before a restart kills the node, whose own shutdown timeout is nine seconds. */
-export const STOP_GRACE_SECONDS = 12;
-
 /** Another process may take a free port before the engine binds it. */
 export const PORT_ATTEMPTS = 3;
 
 /** Removal is retried until nothing is left: resources that are still being created appear late. */
 export const REMOVE_ATTEMPTS = 20;
-
-/** Between two attempts to remove. */
-export const REMOVE_PAUSE_MS = 250;
 
 /** Size of a generated access token: 128 bits. */
 export const ACCESS_TOKEN_BYTES = 16;

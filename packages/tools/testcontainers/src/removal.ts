@@ -3,8 +3,11 @@
 import { KvorumError } from "@kvorum/base";
 import { delay } from "@kvorum/runtime";
 import { getContainerRuntimeClient } from "testcontainers";
-import { REMOVE_ATTEMPTS, REMOVE_PAUSE_MS } from "./limits.ts";
+import { REMOVE_ATTEMPTS } from "./limits.ts";
 import { hasEnded } from "./owner.ts";
+
+/** Between two attempts to remove. */
+const REMOVE_PAUSE_MS = 250;
 
 /** All resources of one start share a claim. */
 export const CLAIM_LABEL = "kvorum.testcontainers.claim";

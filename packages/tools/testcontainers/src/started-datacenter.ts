@@ -6,14 +6,10 @@ import { type DatacenterRecord, EMPTY_DATA, withAdmin } from "@kvorum/launchers"
 import type { AdminConnection, NodeStatus } from "@kvorum/protocol";
 import { delay } from "@kvorum/runtime";
 import { getContainerRuntimeClient, type StartedNetwork, type StartedTestContainer } from "testcontainers";
-import {
-  CONTAINER_START_TIMEOUT_MS,
-  GRPC_PORT,
-  HTTP_PORT,
-  POLL_INTERVAL_MS,
-  STATUS_TIMEOUT_MS,
-  STOP_GRACE_SECONDS,
-} from "./limits.ts";
+import { CONTAINER_START_TIMEOUT_MS, GRPC_PORT, HTTP_PORT, POLL_INTERVAL_MS, STATUS_TIMEOUT_MS } from "./limits.ts";
+
+/** Grace period before a restart kills the node, whose own shutdown timeout is nine seconds. */
+const STOP_GRACE_SECONDS = 12;
 
 /** The container's state according to the engine; `stopped` also after a kill. */
 export type ContainerState = "running" | "paused" | "stopped";

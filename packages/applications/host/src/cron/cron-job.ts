@@ -1,7 +1,10 @@
 // A job of Deno.cron: its arguments, its schedule and its retries, on any clock.
 import { AsyncLocalStorage } from "node:async_hooks";
-import { CRON_BACKOFF_MS, CRON_SLEEP_MS_MAX } from "../limits.ts";
+import { CRON_SLEEP_MS_MAX } from "../limits.ts";
 import { parseCronSchedule } from "./cron-schedule.ts";
+
+/** The delays before the retries of a failed cron job, as in Deno. */
+const CRON_BACKOFF_MS: readonly number[] = [100, 1_000, 5_000, 30_000, 60_000];
 
 export interface CronJob {
   readonly name: string;

@@ -1,7 +1,10 @@
 // A probe runs inside a worker, before the worker's own code. It answers a ping once the worker has handled all earlier messages
 // and has no computation or file operation in flight. The parent cannot see that from outside: a worker may answer a message
 // several times, or never.
-import { WORKER_POLL_MS, WORKER_START_MS_MAX } from "../limits.ts";
+import { WORKER_START_MS_MAX } from "../limits.ts";
+
+/** How often a worker that blocks in Atomics.wait() looks for a ping. Each task of such a pool takes this much real time. */
+const WORKER_POLL_MS = 5;
 
 /** Marks a ping and a pong among a worker's messages, and names the ping counter in Node's environment data. */
 export const PROBE_KEY = "kvorum.probe";

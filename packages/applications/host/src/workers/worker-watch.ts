@@ -6,9 +6,14 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import process from "node:process";
 import { nextIteration, realTime } from "@kvorum/runtime";
-import { WORKER_ANSWER_MS_MAX, WORKER_BUSY_CPU_SHARE, WORKER_QUIET_MS, WORKER_WAIT_MS_MAX } from "../limits.ts";
+import { WORKER_ANSWER_MS_MAX, WORKER_WAIT_MS_MAX } from "../limits.ts";
 import type { RealWork, RealWorkTracker } from "../real-work-tracker.ts";
 import type { Pong } from "./probe.ts";
+
+/** A worker without a probe is idle after this much real time without computing. Deno counts a thread's CPU time in steps of 10 ms. */
+const WORKER_QUIET_MS = 50;
+/** The share of a core that counts as computing. Timers and the garbage collector use less, and a busy machine grants more. */
+const WORKER_BUSY_CPU_SHARE = 0.05;
 
 /** The waits that were in vain, for all workers of one module. Repeating them would make every operation slow. */
 export type FutileWaits = Set<"computation" | "answer" | "answer after a timer">;

@@ -16,9 +16,6 @@ export const TIMING_TEXT_LENGTH_MAX = 120;
 /** A larger difference between the monotonic and the wall clock means that the machine was suspended. */
 export const CLOCK_DRIFT_MS_MAX = 50;
 
-/** How long reads wait to share a socket write. Short, because the supervisor compares them with the leader on arrival. */
-export const BATCH_DELAY_MS = 10;
-
 /** Call sites that are remembered as background work. */
 export const BACKGROUND_SITES_MAX = 1_000;
 

@@ -4,10 +4,12 @@ import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { KvorumError } from "@kvorum/base";
 import { isPermitted, realTime } from "@kvorum/runtime";
-import { BACKLOG_BYTES_MAX, BATCH_DELAY_MS } from "./limits.ts";
+import { BACKLOG_BYTES_MAX } from "./limits.ts";
 import type { BroadcastMessage, HookConfig, HookMessage, Store, SupervisorMessage } from "./protocol.ts";
 import type { Recording } from "./recording.ts";
 
+/** How long reads wait to share a socket write. Short, because the supervisor compares them with the leader on arrival. */
+const BATCH_DELAY_MS = 10;
 const HOST = "127.0.0.1";
 
 export class SupervisorLink {

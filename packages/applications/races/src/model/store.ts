@@ -19,9 +19,12 @@ import {
   SWEEP_ROWS_MAX,
   type WatchOperation,
 } from "@kvorum/kv";
-import { EXPIRY_DELAY_MS, LOST_COMMITS_MAX } from "../limits.ts";
+import { LOST_COMMITS_MAX } from "../limits.ts";
 import { covers, footprintOf } from "./footprint.ts";
 import type { Log, Snapshot } from "./log.ts";
+
+/** How long a late expiry is postponed. */
+const EXPIRY_DELAY_MS = 60_000;
 
 /** A departure from the default answer. */
 export type Deviation =

@@ -3,7 +3,7 @@
 // One repetition cannot mask a value that has few states, such as the first word of a list that is shuffled in place. So each is repeated
 // several times. They differ only if some fact holds in all repetitions of one, and in none of the other.
 import { createPrng, mustExist } from "@kvorum/base";
-import { MEMORY_SAMPLES, REPEATABLE_SAMPLES } from "../limits.ts";
+import { MEMORY_SAMPLES } from "../limits.ts";
 import type { Mode } from "../run/scheduler.ts";
 import { follow, type Schedule, scheduleOf } from "../run/trace.ts";
 import type { References } from "./classify-run.ts";
@@ -11,6 +11,9 @@ import { factsOf, formatChangeOf, maskOutcome, type OutcomeText, type RunOutcome
 import { callsOf } from "./pinned-outcomes.ts";
 import type { ActionsRun } from "./run-actions.ts";
 import { exactText, keyOf, type SerialOutcomes, type Subject } from "./serial-outcomes.ts";
+
+/** Equal outcomes of one schedule, and of each serial order, that show that the application's memory does not affect them. */
+const REPEATABLE_SAMPLES = 3;
 
 export type SampledComparison =
   /** Memory has no effect, so a single comparison is valid. */

@@ -1,6 +1,5 @@
 // The outcomes that are known to be correct: those of running one action or queue handler at a time, in every order.
 // An action includes the work after its response. Another action may run before its timers fire, unless that loses an update.
-import { UNCONTROLLED_REPEATS } from "../limits.ts";
 import { describeFailure, invalid } from "../options.ts";
 import { uncheckedReads } from "../report/diagnose.ts";
 import { formatRows, rowsOf } from "../report/format-trace.ts";
@@ -11,6 +10,9 @@ import { type Program, type SearchOptions, search } from "../search/search.ts";
 import { isSerializable } from "./call-order.ts";
 import { formatOutcome, maskOutcome, type OutcomeText } from "./outcome.ts";
 import type { ActionsRun, RaceAction, RunActions } from "./run-actions.ts";
+
+/** Repetitions of the serial orders when their outcomes depend on values that a run does not control. */
+const UNCONTROLLED_REPEATS = 8;
 
 export interface Subject {
   readonly runActions: RunActions;

@@ -10,7 +10,9 @@
 // pinned    The runs are repeated while the clock stands still and each request draws the same id. "a" then differs from "a,b" and "b,a".
 // samples   For ids that pinning does not control, such as a counter's in memory, the runs are repeated several times. They differ only if
 //           some fact is true of all repetitions of one, and of none of the other.
-import { LOST_SIZE_FRACTION } from "../limits.ts";
+
+/** A masked value that has at most this fraction of its serial size has lost a part. Ids vary less in length. */
+const LOST_SIZE_FRACTION = 0.8;
 
 export type Verdict =
   | { readonly kind: "pass" }

@@ -5,13 +5,7 @@ import { bytesToHex, KvorumError, mustExist } from "@kvorum/base";
 import type { Recording, SavedRequest } from "@kvorum/preload/recording";
 import type { ReplayHost, ReplayTarget } from "@kvorum/preload/replay";
 import { realTime } from "@kvorum/runtime";
-import {
-  FIRST_LATE_WAIT_MS,
-  LATE_WAIT_MS_MIN,
-  LOAD_TIMEOUT_MS,
-  REPLAY_STUCK_AFTER_MS_MIN,
-  REPLAY_STUCK_FACTOR,
-} from "../limits.ts";
+import { LATE_WAIT_MS_MIN, LOAD_TIMEOUT_MS, REPLAY_STUCK_AFTER_MS_MIN, REPLAY_STUCK_FACTOR } from "../limits.ts";
 import { covers } from "../model/footprint.ts";
 import type { Snapshot } from "../model/log.ts";
 import { createWaits, describeFailure } from "../options.ts";
@@ -31,6 +25,9 @@ import { RecordedStates } from "./recorded-states.ts";
 import { Drift, type ResumableSearch } from "./resumable-search.ts";
 import { Secrets } from "./secrets.ts";
 import { weakReadsOf } from "./weak-reads.ts";
+
+/** Real time for which a request's first replay waits for calls that followed its response in the recording, as after a file read. */
+const FIRST_LATE_WAIT_MS = 1_000;
 
 export interface ReplayerParts {
   readonly host: Pick<ReplayHost<Context>, "send" | "targetsOf">;

@@ -1,7 +1,7 @@
 // Searches the recorded requests that one thread of the application serves: first in pairs, and then each by itself.
 import { mustExist } from "@kvorum/base";
 import { CRON_METHOD, type Recording, type SavedRequest } from "@kvorum/preload/recording";
-import { CHECKS_TIME_FRACTION_MIN, FIRST_REPLAYS_TIME_FRACTION_MAX, QUICK_PAIR_MS_MAX } from "../limits.ts";
+import { FIRST_REPLAYS_TIME_FRACTION_MAX, QUICK_PAIR_MS_MAX } from "../limits.ts";
 import { covers, type Span, spansOf } from "../model/footprint.ts";
 import { checkPairs, type Pair, type PairStart } from "../races/check-pairs.ts";
 import { mergeRaceReports, type NotChecked, OUT_OF_TIME, QUEUE_ROUTE } from "../races/race-report.ts";
@@ -14,6 +14,9 @@ import { type RankedPair, type RequestPair, rankedPairsOf } from "./choose-pairs
 import { type RecordedState, savedKeyOf } from "./recorded-states.ts";
 import { NO_CALL, type RequestReplayer } from "./request-replayer.ts";
 import { RestartNeeded, type ResumableSearch } from "./resumable-search.ts";
+
+/** The checks of strong reads and of failed calls get the time that the pairs leave, and at least this fraction of theirs. */
+const CHECKS_TIME_FRACTION_MIN = 0.5;
 
 export interface RecordingSearch extends SearchRequest {
   readonly recording: Recording;

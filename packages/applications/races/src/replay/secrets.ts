@@ -2,7 +2,10 @@
 import { Buffer } from "node:buffer";
 import { isError } from "@kvorum/base";
 import type { Recording, SavedRequest } from "@kvorum/preload/recording";
-import { SECRET_CHARS_MIN } from "../limits.ts";
+
+/** A shorter secret also occurs by chance, as part of other text. */
+const SECRET_CHARS_MIN = 5;
+
 import { Words } from "../report/format-value.ts";
 
 /** Of a header, a field, a property or a key part that precedes a secret. */

@@ -6,8 +6,13 @@
 // An HTTP request does such work at most positions, so in a replay the scheduler waits unless it has learned not to.
 import { FETCH_WAIT_MS_MAX } from "@kvorum/host";
 import { realTime } from "@kvorum/runtime";
-import { IMMEDIATES_PER_BATCH, LATE_WAIT_MS_MIN, STUCK_AGAIN_AFTER_MS } from "../limits.ts";
+import { LATE_WAIT_MS_MIN } from "../limits.ts";
 import type { Actor } from "./actor.ts";
+
+/** Real time without progress after which a run is stuck, while a known deadlock is shrunk. */
+const STUCK_AGAIN_AFTER_MS = 20;
+/** Steps per iteration of the real event loop. A run leaves half a batch unused on average. */
+const IMMEDIATES_PER_BATCH = 8;
 
 /** What the runs of one search have learned about real waits. */
 export interface RealWaits {

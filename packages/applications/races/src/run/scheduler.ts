@@ -1,9 +1,12 @@
 // Decides what happens next in a run: which pending task is performed, and which of the allowed answers it gets.
 import { mustExist } from "@kvorum/base";
-import { CALL_DELAY_MS_MAX, CHOICE_STEPS_MAX, POLL_STEP_MS, REPEATS_MAX } from "../limits.ts";
+import { CALL_DELAY_MS_MAX, CHOICE_STEPS_MAX, REPEATS_MAX } from "../limits.ts";
 import type { Decide, Store } from "../model/store.ts";
 import type { Actor } from "./actor.ts";
 import type { Choice, Chooser, Option, Step, Task } from "./trace.ts";
+
+/** Virtual time per step once polling makes no progress, so that deadlines pass and locks expire. */
+const POLL_STEP_MS = 100;
 
 /**
  * - concurrent: every choice is offered.

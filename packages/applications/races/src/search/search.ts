@@ -2,7 +2,7 @@
 import { counted, createPrng, KvorumError } from "@kvorum/base";
 import { minimalList } from "@kvorum/runtime";
 import { isApplicationSite } from "@kvorum/sdk";
-import { CHOICE_STEPS_MAX, ENUMERATION_FIRST_RUNS, SHRINK_RUNS_MAX } from "../limits.ts";
+import { CHOICE_STEPS_MAX, SHRINK_RUNS_MAX } from "../limits.ts";
 import {
   type Chooser,
   follow,
@@ -15,6 +15,9 @@ import {
 } from "../run/trace.ts";
 import { Enumeration, scheduleOfCandidate } from "./enumeration.ts";
 import { partialOrderSampling, probabilisticConcurrencyTesting } from "./random-priorities.ts";
+
+/** Enumeration gets the first runs to itself, because most races need one deviation. After that it alternates with random runs. */
+const ENUMERATION_FIRST_RUNS = 100;
 
 /** Runs the program once. */
 export type Program<Result extends Trace> = (createChooser: () => Chooser, hasCallSites: boolean) => Promise<Result>;

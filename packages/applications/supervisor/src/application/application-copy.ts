@@ -2,7 +2,12 @@
 import { createInterface } from "node:readline";
 import type { HookMessage, ListeningMessage, PortTable } from "@kvorum/preload/dev-protocol";
 import type { Invocation } from "./invocation.ts";
-import { READY_SILENCE_MS, START_SILENCE_MS } from "./limits.ts";
+
+/** A copy without a server counts as ready this long after its last start-up call: it may be a queue worker. */
+const READY_SILENCE_MS = 10_000;
+/** The time until ready for a copy that has reported nothing yet: it may be downloading or type-checking its modules. */
+const START_SILENCE_MS = 60_000;
+
 import { ProcessTree } from "./process-tree.ts";
 
 export interface CopyOptions {

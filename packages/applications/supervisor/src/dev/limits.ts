@@ -6,11 +6,6 @@ export const REQUEST_CALLS_MAX = 1_000;
 /** Finished requests of one process to which a recording can still add the calls that follow their responses. */
 export const FINISHED_REQUESTS_MAX = 200;
 
-/** Calls of background work or of an event stream form one group while the pauses between them are shorter than this. */
-export const GROUP_GAP_MS = 100;
-/** How long such a group waits for its next call to finish: several of the longest round trips. */
-export const GROUP_WAIT_MS = 1_000;
-
 /** Reads that are compared with the leader at the same time; the staleness of further ones is unknown. */
 export const LEADER_READS_MAX = 64;
 export const LEADER_TIMEOUT_MS = 1_000;
@@ -19,9 +14,6 @@ export const CLUSTER_TIMEOUT_MS = 10_000;
 
 /** How long the leader's name and the links' faults are cached. */
 export const CLUSTER_STATE_AGE_MS_MAX = 250;
-
-/** A write that the leader has applied is acknowledged to a distant copy within this time. */
-export const WRITE_REPORT_MS = 500;
 
 /** The size of the data in a recording, as base64. Past it no further request is recorded. */
 export const RECORDED_DATA_BYTES_MAX: number = 48 * 1024 * 1024;

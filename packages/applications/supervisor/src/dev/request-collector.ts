@@ -4,8 +4,15 @@ import type { SavedHttp, SavedRequest } from "@kvorum/preload/recording";
 import { type CallEvent, type Origin, type RequestEvent, RoundTripCounter } from "@kvorum/profile";
 import type { CheckedCall, FinishedRequest, Profiler } from "@kvorum/profile/profiler";
 import type { LeaderClient } from "./leader-client.ts";
-import { FINISHED_REQUESTS_MAX, GROUP_GAP_MS, GROUP_WAIT_MS, REQUEST_CALLS_MAX, WRITE_REPORT_MS } from "./limits.ts";
+import { FINISHED_REQUESTS_MAX, REQUEST_CALLS_MAX } from "./limits.ts";
 import type { ReceivedRequest, SessionRecorder } from "./session-recorder.ts";
+
+/** Calls of background work or of an event stream form one group while the pauses between them are shorter than this. */
+const GROUP_GAP_MS = 100;
+/** How long such a group waits for its next call to finish: several of the longest round trips. */
+const GROUP_WAIT_MS = 1_000;
+/** A write that the leader has applied is acknowledged to a distant copy within this time. */
+const WRITE_REPORT_MS = 500;
 
 export interface CollectorParts {
   readonly region: string;

@@ -2,7 +2,10 @@
 import process from "node:process";
 import { KvorumError } from "@kvorum/base";
 import { findRacesInFile, type RaceProgress, type SearchMessage } from "@kvorum/races";
-import { RACES_PROGRESS_INTERVAL_MS } from "./limits.ts";
+
+/** How often the process of `kvorum races` reports progress. */
+const RACES_PROGRESS_INTERVAL_MS = 100;
+
 import { type FileRequest, MESSAGE_PREFIX } from "./messages.ts";
 
 const nowMs = performance.now.bind(performance);

@@ -24,7 +24,12 @@ import { type HookConnection, HookServer } from "../application/hook-server.ts";
 import { planInvocation } from "../application/invocation.ts";
 import { readPreloadBundle, writePortTable, writePreload } from "../application/preload-files.ts";
 import { completeResult, type RecordedApplication } from "./complete-result.ts";
-import { RACES_LOAD_SILENCE_MS_MAX, RACES_STDERR_CHARS_MAX, RACES_WATCHER_GRACE_MS, REPLAY_PORT } from "./limits.ts";
+import { RACES_LOAD_SILENCE_MS_MAX, RACES_STDERR_CHARS_MAX } from "./limits.ts";
+
+/** After a file watcher reports that its program failed, the time that another program of the command has to connect. */
+const RACES_WATCHER_GRACE_MS = 10_000;
+/** The port of a replayed application, if it is free: far from the ports of a copy that runs at the same time. */
+const REPLAY_PORT = 18_400;
 
 export interface RecordingJob extends RecordedApplication {
   readonly signal: AbortSignal;

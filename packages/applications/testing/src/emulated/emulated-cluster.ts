@@ -17,11 +17,13 @@ import type { ClusterTime } from "@kvorum/sim-cluster/internals";
 import { conditionNotMet, observe, slowDisksOf, statusesOf } from "@kvorum/sim-cluster/internals";
 import { allowForDelay, type LinkChange, resolveClientRegion, type Topology, type WanChange } from "@kvorum/wan";
 import { endOfExpectedRefusals, expectRefusalsAfter } from "../test-clock/expected-rejections.ts";
-import { UNTIL_MS_DEFAULT } from "../test-clock/limits.ts";
 import type { TestTime } from "../test-clock/test-time.ts";
 import { waitUntil } from "../test-clock/wait-until.ts";
 import { CallsInFlight } from "./calls-in-flight.ts";
 import { watchCatchUp } from "./watch-catch-up.ts";
+
+/** The default timeout of a test's `until`, in ms: several elections. */
+const UNTIL_MS_DEFAULT = 60_000;
 
 export interface ClientOptions {
   /** Default consistency level of reads. Default: strong. */

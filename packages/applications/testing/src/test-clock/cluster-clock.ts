@@ -3,9 +3,17 @@
 // application waits for a socket.
 import { type ApplicationClock, ApplicationTimers, type Timer } from "@kvorum/host";
 import { realTime } from "@kvorum/runtime";
-import { TIMER_PLAN_AFTER_MS, TIMER_SKIP_AFTER_MS, TIMER_SKIP_STEP } from "./limits.ts";
+import { TIMER_SKIP_AFTER_MS } from "./limits.ts";
 import type { TestCluster } from "./test-time.ts";
 import { findCurrentFetch } from "./tracked-fetch.ts";
+
+/** Real time for which changes of timers are collected before the next one is looked up, which takes linear time. */
+const TIMER_PLAN_AFTER_MS = 1;
+/**
+ * A skip to a distant timer goes in steps: a minute each, or this share of what it has skipped so far. A week then takes about two
+ * seconds, while a slow socket costs minutes, and not the day until some cleanup job.
+ */
+const TIMER_SKIP_STEP = { msMin: 60_000, share: 0.25 } as const;
 
 interface PendingTimer {
   readonly atMs: number;

@@ -6,7 +6,10 @@ import { createInstantMs, createWallMs, type InstantMs, type WallMs } from "@kvo
 import type { CancelTimer } from "@kvorum/replica";
 import type { VirtualClock } from "@kvorum/sim-cluster/internals";
 import { EventHeap, type ScheduledEvent } from "@kvorum/sim-cluster/internals";
-import { CLOCK_STEPS_PER_MS, JUMP } from "./limits.ts";
+import { JUMP } from "./limits.ts";
+
+/** The steps of a test's clock per ms. A power of two, so that sums of instants and delays are exact, and timers tie as they should. */
+const CLOCK_STEPS_PER_MS = 1_024;
 
 interface Jump {
   /** On the simulation's clock. */

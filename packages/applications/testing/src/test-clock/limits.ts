@@ -4,13 +4,6 @@ import { QUEUE_LEASE_MS } from "@kvorum/kv";
 
 /** Real time without progress after which virtual time skips to the application's next timer. Local I/O takes less. */
 export const TIMER_SKIP_AFTER_MS = 50;
-/** Real time for which changes of timers are collected before the next one is looked up, which takes linear time. */
-export const TIMER_PLAN_AFTER_MS = 1;
-/**
- * A skip to a distant timer goes in steps: a minute each, or this share of what it has skipped so far. A week then takes about two
- * seconds, while a slow socket costs minutes, and not the day until some cleanup job.
- */
-export const TIMER_SKIP_STEP = { msMin: 60_000, share: 0.25 } as const;
 /**
  * Real time for which the clock waits for a `fetch` if the previous one got no answer in time. Each retry against a mock that never
  * answers takes this long, and a local mock that has recovered answers sooner.
@@ -22,21 +15,12 @@ export const CALLS_WAIT_FOR_FETCH_MS_MAX = 1_000;
 export const FETCHES_WAIT_MS_MAX = 10_000;
 /** Real time for which the clock stands still for a worker, before it follows real time. Test runners give up after 5 s. */
 export const WORKER_SUSPENSION_MS_MAX = 3_000;
-/** The steps in which the clock then follows real time. */
-export const WORKER_PACE_STEP_MS = 20;
 /** Iterations of the event loop for which a chain of `setImmediate` holds a wait. A longer one is polling, perhaps for a timer. */
 export const IMMEDIATES_AWAITED_MAX = 100;
 /** Virtual time that may pass during untracked work of unknown length, such as a request, before the test is warned. */
 export const UNTRACKED_WORK_MS_MAX = 1_000;
 /** The frames that are searched for the top level of a module. Start-up code seldom nests deeper. */
 export const MODULE_FRAMES_MAX = 50;
-
-/** The default timeout of a test's `until`, in ms: several elections. */
-export const UNTIL_MS_DEFAULT = 60_000;
-/** An async condition is checked again after this share of the time waited so far. A month then takes about 200 checks. */
-export const ASYNC_LOOK_SHARE = 0.1;
-/** The steps of a test's clock per ms. A power of two, so that sums of instants and delays are exact, and timers tie as they should. */
-export const CLOCK_STEPS_PER_MS = 1_024;
 
 /** When a test's clock jumps over idle time, in ms (idle-jumps.ts). */
 export const JUMP = {

@@ -3,7 +3,10 @@
 
 import type { SimCluster } from "@kvorum/sim-cluster";
 import { LOOK_INTERVAL_MS } from "@kvorum/sim-cluster/internals";
-import { ASYNC_LOOK_SHARE } from "./limits.ts";
+
+/** An async condition is checked again after this share of the time waited so far. A month then takes about 200 checks. */
+const ASYNC_LOOK_SHARE = 0.1;
+
 import type { TestTime } from "./test-time.ts";
 
 interface Subject {

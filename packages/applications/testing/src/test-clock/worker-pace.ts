@@ -3,9 +3,11 @@
 import { type RealWork, WORKER_WAIT_MS_MAX } from "@kvorum/host";
 import { realTime } from "@kvorum/runtime";
 import type { ClusterClock } from "./cluster-clock.ts";
-import { WORKER_PACE_STEP_MS, WORKER_SUSPENSION_MS_MAX } from "./limits.ts";
+import { WORKER_SUSPENSION_MS_MAX } from "./limits.ts";
 import type { TestCluster } from "./test-time.ts";
 
+/** The steps in which the clock follows real time while a worker computes for long. */
+const WORKER_PACE_STEP_MS = 20;
 /** A worker's work is tracked again after each of its events. */
 const STARTS = new WeakMap<RealWork, { readonly realAtMs: number; readonly clockAtMs: number }>();
 

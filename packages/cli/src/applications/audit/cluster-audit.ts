@@ -5,12 +5,10 @@ import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { Answered } from "@kvorum/launchers";
 import type { AdminConnection, AuditPlan, NodeAudit, NodeStatus } from "@kvorum/protocol";
 import { allowForDelay } from "@kvorum/wan";
-import {
-  AUDIT_EXAMPLES_DEFAULT,
-  AUDIT_LATE_START_MS,
-  AUDIT_POLL_INTERVAL_MS,
-  AUDIT_VERDICTS_MS_MAX,
-} from "../../limits.ts";
+import { AUDIT_EXAMPLES_DEFAULT, AUDIT_LATE_START_MS, AUDIT_VERDICTS_MS_MAX } from "../../limits.ts";
+
+/** Poll interval while a report waits for the last verdicts. */
+const AUDIT_POLL_INTERVAL_MS = 100;
 
 export type AuditCalls = Pick<AdminConnection, "startAudit" | "stopAudit" | "takeAudit">;
 

@@ -1,8 +1,5 @@
 // Defaults and output limits of `kvorum dev`.
 
-/** Deno's default port. The copies take the free ports from here on. */
-export const FIRST_PORT_DEFAULT = 8000;
-
 /** Relative to the project. It only names the real directory, which is outside the tree that the application watches. */
 export const DATA_DIRECTORY_DEFAULT = ".kvorum/dev";
 

@@ -34,10 +34,13 @@ import { ACTIONS_PATH, type BaselineOptions, loadBaseline, searchProject } from 
 import { ConsoleRaces } from "./console-races.ts";
 import { claimCopyPorts } from "./copy-ports.ts";
 import { gateWithoutRaces } from "./gate-without-races.ts";
-import { DATA_DIRECTORY_DEFAULT, FIRST_PORT_DEFAULT } from "./limits.ts";
+import { DATA_DIRECTORY_DEFAULT } from "./limits.ts";
 import { startManagedCluster } from "./managed-cluster.ts";
 import { formatSummary, roundTripViolations } from "./profile-text.ts";
 import { Terminal } from "./terminal.ts";
+
+/** Deno's default port. The copies take the free ports from here on. */
+const FIRST_PORT_DEFAULT = 8000;
 
 export interface DevOptions extends OutputOptions, BaselineOptions {
   readonly region?: readonly string[];

@@ -4,12 +4,14 @@ import { mustExist } from "@kvorum/base";
 import type { ClusterStatus, Situation } from "@kvorum/cluster";
 import { type ClusterRecord, readSituation, withAdmin } from "@kvorum/launchers";
 import type { CliContext } from "../../frame/cli-context.ts";
-import { STATUS_WATCH_INTERVAL_MS } from "../../limits.ts";
 import { createLiveBlock } from "../../output/live-block.ts";
 import { LagInterval } from "./lag-interval.ts";
 import { formatLags, type LagsByDatacenter } from "./lag-table.ts";
 import { statusDocument } from "./status-document.ts";
 import { formatStatus } from "./status-text.ts";
+
+/** Poll interval of `status --watch`: enough writes for a percentile, and slow enough to read. */
+const STATUS_WATCH_INTERVAL_MS = 1_000;
 
 /** Runs until the signal aborts; a refresh does not wait for a slow node. */
 export async function watchStatus(

@@ -20,7 +20,6 @@ import { formatKey } from "@kvorum/sdk/value-text";
 import type { CliContext } from "../../frame/cli-context.ts";
 import type { CommandReport } from "../../frame/run-command.ts";
 import type { PrefixExpiry } from "../../input/prefix-expiry-option.ts";
-import { IMPORT_LOG_INTERVAL_MS } from "../../limits.ts";
 import { formatTable } from "../../output/table.ts";
 import { createPosition, mustReadPosition, PositionWriter, type UrlState } from "./import-position.ts";
 import { type ImportTarget, type TargetOptions, withImportTarget } from "./import-target.ts";
@@ -32,6 +31,9 @@ import {
   warnOfLostPosition,
   writeInput,
 } from "./write-input.ts";
+
+/** How often an import from a URL writes its progress to a log, in ms. */
+const IMPORT_LOG_INTERVAL_MS = 10_000;
 
 export interface UrlImportOptions extends TargetOptions {
   readonly resume?: boolean;

@@ -6,8 +6,9 @@ import type { StreamPosition } from "@kvorum/backup";
 import { crc32Of, KvorumError } from "@kvorum/base";
 import { writeJsonAtomic } from "@kvorum/runtime/files";
 import { z } from "zod";
-import { IMPORT_POSITION_INTERVAL_MS } from "../../limits.ts";
 
+/** How often an import saves its position: --resume rewrites the records after it. */
+const IMPORT_POSITION_INTERVAL_MS = 500;
 const POSITION_VERSION = 1;
 
 /** What an import knows of its target. Versionstamps are in hex. */

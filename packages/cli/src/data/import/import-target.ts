@@ -12,9 +12,12 @@ import { type Versionstamp, versionstampToHex } from "@kvorum/keyspace";
 import type { Submitter } from "@kvorum/sdk";
 import type { CliContext } from "../../frame/cli-context.ts";
 import type { ClientOptions } from "../../frame/client.ts";
-import { IMPORT_COUNT_MS, IMPORT_EPOCH_ATTEMPTS } from "../../limits.ts";
+import { IMPORT_EPOCH_ATTEMPTS } from "../../limits.ts";
 import { findStore, type StoreOptions, withStoreOrCluster } from "../embedded-store.ts";
 import type { TargetState } from "./import-position.ts";
+
+/** An import counts the target's other records for this long, or as long as it took itself. From a distant region each batch is a round trip. */
+const IMPORT_COUNT_MS = 2_000;
 
 export type TargetOptions = ClientOptions & StoreOptions & { readonly signal: AbortSignal };
 

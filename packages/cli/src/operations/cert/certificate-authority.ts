@@ -14,7 +14,10 @@ import {
   X509Certificate,
   X509CertificateGenerator,
 } from "@peculiar/x509";
-import { CA_VALID_MS, CERTIFICATE_BACKDATED_MS } from "../../limits.ts";
+import { CA_VALID_MS } from "../../limits.ts";
+
+/** Certificates are backdated by this much, in ms, since another host's clock may be behind. */
+const CERTIFICATE_BACKDATED_MS: number = 60 * 60 * 1000;
 
 /** PEM. */
 export interface Certified {

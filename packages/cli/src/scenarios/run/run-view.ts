@@ -3,9 +3,14 @@
 import { formatRoughMs } from "@kvorum/base";
 import type { Progress } from "@kvorum/scenario";
 import type { CliContext } from "../../frame/cli-context.ts";
-import { PLAIN_LINE_INTERVAL_MS, PLAIN_LINE_INTERVAL_MS_MAX, REDRAW_INTERVAL_MS } from "../../limits.ts";
+import { PLAIN_LINE_INTERVAL_MS_MAX } from "../../limits.ts";
 import type { TextSink } from "../../output/sink.ts";
 import { formatBlock, formatStep } from "./progress-block.ts";
+
+/** Redraw interval of the run view: fast enough to follow, with negligible load on the measured machine. */
+const REDRAW_INTERVAL_MS = 200;
+/** Minimum interval between lines when the run view writes to a log. */
+const PLAIN_LINE_INTERVAL_MS = 1_000;
 
 /** Its methods may be passed around unbound. */
 export interface RunView {

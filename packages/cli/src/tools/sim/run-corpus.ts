@@ -11,7 +11,9 @@ import {
 } from "@kvorum/fault-search/corpus";
 import type { CliContext } from "../../frame/cli-context.ts";
 import { WorkerPool } from "../../frame/worker-pool.ts";
-import { SIM_PROGRESS_LINES } from "../../limits.ts";
+
+/** Progress lines of `sim --seeds` when stderr is not a terminal: enough to follow, few enough for a CI log. */
+const SIM_PROGRESS_LINES = 20;
 
 export interface CorpusOptions {
   readonly seeds: SeedRange;

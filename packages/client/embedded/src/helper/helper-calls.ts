@@ -2,10 +2,13 @@
 import { assertNever, type ErrorCode, KvorumError } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
 import type { Submitter } from "@kvorum/sdk";
-import { HELPER_CALL_MS_MAX, HELPER_IDLE_MS } from "../limits.ts";
+import { HELPER_CALL_MS_MAX } from "../limits.ts";
 import { findAddress } from "../sharing/holder-address.ts";
 import { endLostFolders, holdFolder } from "../store/held-folders.ts";
 import { assertSameStore, type StoreIdentity } from "../store/store-identity.ts";
+
+/** How long a worker's helper process stays without a store, in ms, for a program that opens one per request. A new one takes about 100 ms. */
+const HELPER_IDLE_MS = 2_000;
 
 export type HelperCall =
   /** Repeated with the same id until the answer is not `pending`. `identity`: the store that a takeover must find. */

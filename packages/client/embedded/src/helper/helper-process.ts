@@ -13,9 +13,12 @@ import { deserialize, serialize } from "node:v8";
 import { isMainThread } from "node:worker_threads";
 import { codeOf, KvorumError } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
-import { HELPER_POLL_INTERVAL_MS, HELPER_START_TIMEOUT_MS } from "../limits.ts";
+import { HELPER_START_TIMEOUT_MS } from "../limits.ts";
 import { HELPER_BOOTSTRAP } from "./helper-bootstrap.ts";
 import type { HelperCall } from "./helper-calls.ts";
+
+/** How often the worker tries its helper's named pipe, in ms. */
+const HELPER_POLL_INTERVAL_MS = 5;
 
 /** A blocking, duplex connection. */
 interface Connection {

@@ -5,13 +5,6 @@
 import { createServer, type Server, type Socket } from "node:net";
 import { KvorumError } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
-import {
-  ADDRESS_CHECK_INTERVAL_MS,
-  CLIENT_CHECK_INTERVAL_MS,
-  PAUSE_IDLE_POLLS,
-  PAUSE_LATE_MS,
-  PAUSE_POLL_INTERVAL_MS,
-} from "../limits.ts";
 import { returnFilesToOwner } from "./file-owner.ts";
 import {
   createAddress,
@@ -28,6 +21,17 @@ import { listenLocally } from "./listen-locally.ts";
 import { ListenerLeases } from "./listener-leases.ts";
 import { ServedClient, type ServedStore } from "./served-client.ts";
 import type { Failure } from "./takeover.ts";
+
+/** How often a holder checks that its address file is in place, in ms. */
+const ADDRESS_CHECK_INTERVAL_MS = 1_000;
+/** How often a holder pauses its clients, and looks for blocked ones, in ms. Busy clients delay its exit by about this much. */
+const CLIENT_CHECK_INTERVAL_MS = 250;
+/** A pause ends once this many polls in a row find the clients idle. By then the last timer of a read has fired too. */
+const PAUSE_IDLE_POLLS = 3;
+/** The interval of those polls, in ms. */
+const PAUSE_POLL_INTERVAL_MS = 1;
+/** A check or a poll that is this late, in ms, shows that the program has work of its own, so a pause would not let it exit. */
+const PAUSE_LATE_MS = 100;
 
 type Work = (store: ServedStore) => void;
 

@@ -8,13 +8,10 @@ import { createInstantMs, createWallMs, type InstantMs } from "@kvorum/base";
 import type { Clock } from "@kvorum/replica";
 import { realTime } from "@kvorum/runtime";
 import { createWallClock } from "@kvorum/transport";
-import {
-  CALLBACK_DELAY_MS_MAX,
-  MICROTASK_LONG_RUN_MS_MAX,
-  MICROTASK_RUN_MS_MAX,
-  MICROTASK_RUN_SHARE,
-} from "../limits.ts";
+import { CALLBACK_DELAY_MS_MAX, MICROTASK_LONG_RUN_MS_MAX, MICROTASK_RUN_MS_MAX } from "../limits.ts";
 
+/** After the program has blocked the thread, a run of microtasks may last this share of that time, so that a client's operation needs only one run. */
+const MICROTASK_RUN_SHARE = 0.05;
 const NEVER = Number.POSITIVE_INFINITY;
 
 export interface LocalClock extends Clock {

@@ -9,9 +9,12 @@ import { failedOutcome, type Gateway, type Operation, type Outcome } from "@kvor
 import { realTime } from "@kvorum/runtime";
 import type { Submitter } from "@kvorum/sdk";
 import { pause, SYSTEM_CLOCK } from "@kvorum/sdk/remote";
-import { KEEP_ALIVE_INTERVAL_MS, LOCAL_REGION } from "../limits.ts";
+import { LOCAL_REGION } from "../limits.ts";
 import { InFlightSet } from "./in-flight-set.ts";
 import { LOCAL_DATACENTER } from "./local-replica.ts";
+
+/** The maximum timer interval, in ms. The keep-alive timer fires every 24 days and does nothing. */
+const KEEP_ALIVE_INTERVAL_MS = 2_147_483_647;
 
 export interface LocalSubmitterOptions {
   readonly clientId: ClientId;

@@ -1,11 +1,13 @@
 // Runs compaction over the ports: checkpoints the state, then truncates the log, one step at a time.
 import { createLogIndex, type InstantMs, type LogIndex } from "@kvorum/base";
-import { CHECKPOINT_RETRY_MS } from "../limits.ts";
 import type { ReplicaObserver } from "../observer.ts";
 import { type DiskCapacity, isOutOfSpace } from "../ports/disk-capacity.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { StateStore } from "../ports/state-store.ts";
 import { type CompactionOptions, nextCompaction } from "./compaction.ts";
+
+/** Retry interval for a checkpoint that failed for lack of space, in ms: each attempt costs one free-space check. */
+const CHECKPOINT_RETRY_MS = 1_000;
 
 export interface CompactorOptions extends CompactionOptions {
   readonly log: Pick<LogStore, "base" | "firstIndex" | "lastIndex" | "sizeBytes" | "compact">;

@@ -10,11 +10,14 @@
 
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
 import { majorityOf, votersOf } from "@kvorum/raft";
-import { DISK_FULL_REPORT_TTL_MS, LEADERSHIP_TRANSFER_MS_MAX } from "../limits.ts";
+import { LEADERSHIP_TRANSFER_MS_MAX } from "../limits.ts";
 import type { DiskCapacity } from "../ports/disk-capacity.ts";
 import type { Router } from "../requests/router.ts";
 import { type ShutdownTransferOptions, transferTargets } from "../roles/shutdown-transfer.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
+
+/** How long a voter's report of a full disk is valid, in ms: several may be lost or late, and writes resume soon after the last. */
+const DISK_FULL_REPORT_TTL_MS = 1_000;
 
 export interface FullDiskHandlerOptions extends ShutdownTransferOptions {
   readonly capacity: DiskCapacity;

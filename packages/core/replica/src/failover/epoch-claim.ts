@@ -47,7 +47,7 @@ import {
   type Region,
 } from "@kvorum/base";
 import type { Member } from "@kvorum/raft";
-import { EPOCH_ANSWER_WAIT_MS, EPOCH_CLAIM_RETRY_MS } from "../limits.ts";
+import { EPOCH_CLAIM_RETRY_MS } from "../limits.ts";
 import type { LineageRecord } from "../ports/log-store.ts";
 import type { ControlMessage } from "../ports/peer-transport.ts";
 import {
@@ -57,6 +57,9 @@ import {
   findMissingOfMajority,
   findMissingPromises,
 } from "./claim-quorum.ts";
+
+/** Timeout for promises when the primary region is declared down, in ms: five of the longest round trips. */
+const EPOCH_ANSWER_WAIT_MS = 2000;
 
 type EpochClaimMessage = Extract<ControlMessage, { readonly kind: "epoch_claim" }>;
 type EpochPromise = Extract<ControlMessage, { readonly kind: "epoch_promise" }>;

@@ -20,14 +20,11 @@ import {
   type Region,
 } from "@kvorum/base";
 import { type Member, majorityOf } from "@kvorum/raft";
-import {
-  REGION_LEASE_REGIONS_MIN,
-  REGION_LEASE_RENEWAL_SHARE,
-  REGION_LEASE_RETRY_MS,
-  REGION_LEASE_ROUNDS_MAX,
-} from "../limits.ts";
+import { REGION_LEASE_REGIONS_MIN, REGION_LEASE_RENEWAL_SHARE, REGION_LEASE_ROUNDS_MAX } from "../limits.ts";
 import type { ControlMessage } from "../ports/peer-transport.ts";
 
+/** Retry interval for a lease that is not held, in ms: a request is sent within one round trip of the longest link. */
+const REGION_LEASE_RETRY_MS = 100;
 const NEVER = createInstantMs(Number.NEGATIVE_INFINITY);
 
 export interface RegionLeaseOptions {

@@ -7,7 +7,7 @@ import type { Compactor } from "../apply/compactor.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { Participation } from "../cluster/participation.ts";
 import type { DivergenceAlarm } from "../divergence/divergence-alarm.ts";
-import { SNAPSHOT_BYTES_PER_MS_MAX, SNAPSHOT_PAUSE_FACTOR } from "../limits.ts";
+import { SNAPSHOT_BYTES_PER_MS_MAX } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import { placeOnLineage } from "../log/lineage.ts";
 import type { Clock } from "../ports/clock.ts";
@@ -20,6 +20,9 @@ import { type PullVerdict, type Refusal, ShipSource, type SourceState } from "..
 import type { SourceRanking } from "../shipping/source-ranking.ts";
 import { SnapshotSource } from "../snapshots/snapshot-source.ts";
 import type { AgeProofs } from "../staleness/age-proofs.ts";
+
+/** A source pauses this many times as long as reading chunks took, so that a busy machine has time left for commits. */
+const SNAPSHOT_PAUSE_FACTOR = 3;
 
 export interface ShippingOptions {
   readonly clock: Clock;

@@ -1,8 +1,11 @@
 // Measures round-trip times to other datacenters over the real data path: a ping on the forward lane, answered at once.
 import { addMs, type DatacenterId, type InstantMs, KvorumError } from "@kvorum/base";
-import { LINK_PROBE_SAMPLES_MAX, LINK_PROBE_SPACING_MS } from "../limits.ts";
+import { LINK_PROBE_SAMPLES_MAX } from "../limits.ts";
 import type { Clock } from "../ports/clock.ts";
 import type { PeerTransport } from "../ports/peer-transport.ts";
+
+/** Minimum interval between pings on one link, in ms: above most scheduling delays on a busy machine. */
+const LINK_PROBE_SPACING_MS = 20;
 
 interface PendingPing {
   readonly to: DatacenterId;

@@ -3,7 +3,10 @@
 // Voters report their clocks in heartbeats. While one has never reported and the others disagree, the median is known only within
 // a range. Things fall due by its earliest time and durations count from its latest, so nothing is early.
 import { createWallMs, type DatacenterId, type InstantMs, type WallMs } from "@kvorum/base";
-import { CLOCK_REPORT_TTL_MS, CLOCK_TOLERANCE_MS } from "../limits.ts";
+import { CLOCK_TOLERANCE_MS } from "../limits.ts";
+
+/** A voter's clock report counts for this long, in ms: five idle heartbeats. */
+const CLOCK_REPORT_TTL_MS = 10_000;
 
 interface ClockReport {
   /** The voter's wall clock minus the local monotonic clock. */

@@ -1,8 +1,13 @@
 // A learner's credits: they return flushed bytes to the source's window, keep the subscription alive, and tell the voters what is durable.
 import type { DatacenterId, InstantMs, LogIndex } from "@kvorum/base";
-import { DURABLE_REPORT_REPEAT_MS, SHIP_CREDIT_BYTES, SHIP_CREDIT_INTERVAL_MS } from "../limits.ts";
+import { SHIP_CREDIT_BYTES } from "../limits.ts";
 import type { PeerTransport } from "../ports/peer-transport.ts";
 import type { Subscription } from "./subscription.ts";
+
+/** A relay repeats an unchanged durable index to the other voters this often, in ms, in case the report was lost. */
+const DURABLE_REPORT_REPEAT_MS = 30_000;
+/** Credits that report a flush to a voter are this far apart, in ms. The reported RPO exposure is too high by at most this. */
+const SHIP_CREDIT_INTERVAL_MS = 10;
 
 interface CreditsOptions {
   readonly transport: Pick<PeerTransport, "send">;

@@ -9,16 +9,23 @@
 // first, nor an empty link that it may share with them.
 import type { InstantMs } from "@kvorum/base";
 import {
-  CONGESTION_MEMORY_MS,
   TRANSFER_BURST_BYTES,
-  TRANSFER_BURST_DELAY_MS,
-  TRANSFER_DOUBTFUL_ROUND_TRIPS,
   TRANSFER_QUEUE_MS,
   TRANSFER_USUAL_RTT_MS_MAX,
   TRANSFER_WINDOW_BYTES_FIRST,
   TRANSFER_WINDOW_BYTES_MAX,
   TRANSFER_WINDOW_BYTES_MIN,
 } from "../limits.ts";
+
+/**
+ * A new subscription that may share its link does not use the burst window for this long, in ms. After a fault every learner of a region
+ * pulls over the WAN, and by then only the relay does.
+ */
+const TRANSFER_BURST_DELAY_MS = 3_000;
+/** After a doubtful first round trip, the window stays small for this many round trips: a former source sends during the first, and its queue empties during the second. */
+const TRANSFER_DOUBTFUL_ROUND_TRIPS = 3;
+/** After a link was full, its source does not use the burst window for this long, in ms. */
+const CONGESTION_MEMORY_MS = 30_000;
 
 interface InFlight {
   readonly position: number;

@@ -5,7 +5,6 @@
 import { mustExist } from "@kvorum/base";
 import {
   ARCHIVE_BASES_KEPT,
-  ARCHIVE_MERGE_WINDOW_MS,
   ARCHIVE_PART_BYTES,
   ARCHIVE_REQUESTS_IN_FLIGHT,
   ARCHIVE_UNFINISHED_MS_MAX,
@@ -15,6 +14,9 @@ import { type Batch, fetchSegments, isDamage, readSegment, type Segment, writeSe
 import { type Base, headerNameOf, partNamesOf, verifyBase } from "./base.ts";
 import { excluding, type History } from "./catalog.ts";
 import { isOn, type Range, rangesOf } from "./ranges.ts";
+
+/** The log of this period is merged into one object, in ms: 2,016 objects a week, and every byte is rewritten only once. */
+const ARCHIVE_MERGE_WINDOW_MS = 300_000;
 
 export interface CleanupOptions {
   readonly store: ObjectStore;

@@ -4,12 +4,14 @@
 // cannot tell which log will survive, so it adds nothing. Without a record, a restore would take the archive's end for the cluster's.
 import { KvorumError } from "@kvorum/base";
 import type { NodeLogPage } from "@kvorum/protocol";
-import { ARCHIVE_DIVERGENCE_MS_MIN } from "../limits.ts";
 import type { ObjectStore } from "../stores/object-store.ts";
 import { objectName } from "./archive-format.ts";
 import type { History } from "./catalog.ts";
 import { epochOf } from "./log-sources.ts";
 import { knownEpochs, mainRangesOf } from "./ranges.ts";
+
+/** A node that lacks the archive's end has diverged if it is current this long after it, in ms. That allows for commits in flight and clock offsets. */
+const ARCHIVE_DIVERGENCE_MS_MIN = 2_000;
 
 export const DIVERGENCE_ADVICE = "archive the cluster to a new destination and retire this one";
 

@@ -2,9 +2,12 @@
 //
 // A deletion cannot be undone, so a shorter period takes effect only after a grace period. Until then the previous one applies.
 import { formatExactMs } from "@kvorum/base";
-import { ARCHIVE_BASES_KEPT, ARCHIVE_GRACE_MS_MAX, ARCHIVE_RETENTION_MS_DEFAULT } from "../limits.ts";
+import { ARCHIVE_BASES_KEPT, ARCHIVE_GRACE_MS_MAX } from "../limits.ts";
 import { objectName } from "./archive-format.ts";
 import { countObjects, type History, type Retention } from "./catalog.ts";
+
+/** How far back a restore can go, in ms, unless the archive or the operator says otherwise. */
+const ARCHIVE_RETENTION_MS_DEFAULT: number = 7 * 24 * 3_600_000;
 
 interface RetentionRequest {
   /** The value of `--retention`. */

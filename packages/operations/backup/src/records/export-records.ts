@@ -4,10 +4,12 @@ import { setImmediate } from "node:timers/promises";
 import { successorOf } from "@kvorum/base";
 import { encodeKey, type Key, prefixRange } from "@kvorum/keyspace";
 import { assertDatabaseListed, type KvEntry } from "@kvorum/kv";
-import { EXPORT_FORMAT_RECORDS } from "../limits.ts";
 import { readAhead } from "./read-ahead.ts";
 import { ALL_KEYS, type DatabaseReader, readBatches, readDatabases, readOnce } from "./read-batches.ts";
 import { formatRecord } from "./record-line.ts";
+
+/** Records that an export formats per event loop iteration: a few ms of work. */
+const EXPORT_FORMAT_RECORDS = 100;
 
 export interface ExportOptions extends DatabaseReader {
   /** Null: every record. */

@@ -10,9 +10,11 @@ import {
 } from "@kvorum/keyspace";
 import type { Mutation } from "@kvorum/kv";
 import type { Submitter } from "@kvorum/sdk";
-import { IMPORT_BATCH_RECORDS } from "../limits.ts";
 import { readAhead } from "./read-ahead.ts";
 import type { ImportedRecord } from "./record-line.ts";
+
+/** Records per import batch; Deno's byte limits also apply. */
+const IMPORT_BATCH_RECORDS = 500;
 
 /** Records gathered for one atomic write, as many as Deno's limits allow. */
 class WriteBatch {

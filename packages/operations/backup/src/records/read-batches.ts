@@ -3,7 +3,9 @@ import { KvorumError, successorOf } from "@kvorum/base";
 import { type KeyRange, prefixRange } from "@kvorum/keyspace";
 import type { Consistency, DatabaseInfo, KvEntry, Outcome } from "@kvorum/kv";
 import type { Submitter } from "@kvorum/sdk";
-import { EXPORT_BATCH_RECORDS } from "../limits.ts";
+
+/** Records that an export reads at once: each read is one snapshot. */
+const EXPORT_BATCH_RECORDS = 500;
 
 export interface DatabaseReader {
   readonly submitter: Pick<Submitter, "submit">;

@@ -25,7 +25,10 @@ import {
   storedValueFromJson,
   storedValueToJsonText,
 } from "@kvorum/sdk/typed-json";
-import { EXPIRE_AT_MS_MIN } from "../limits.ts";
+
+/** The earliest expiry to import (March 1973), in ms since 1970: a smaller value was written in seconds. */
+const EXPIRE_AT_MS_MIN = 100_000_000_000;
+
 import { formFromKvUtils, isKvUtilsKey } from "./kv-utils-json.ts";
 
 const RECORDS_VERSION = 1;

@@ -10,8 +10,6 @@ import { followProxyVariables } from "../follow-proxy-variables.ts";
 import {
   REMOTE_ATTEMPTS_MAX,
   REMOTE_MESSAGE_CHARACTERS_MAX,
-  REMOTE_PAGE_GROWTH,
-  REMOTE_PAGE_RECORDS,
   REMOTE_REDIRECTS_MAX,
   REMOTE_RETRY_AFTER_MS_MAX,
   REMOTE_RETRY_MS,
@@ -20,6 +18,11 @@ import {
 import { encodingFromDeno } from "../records/deno-format.ts";
 import { type Answer, postOnce } from "./post-once.ts";
 import { findRedirectUrl, HEADER_WORD, resolveReadUrl, type Source, withoutSecrets } from "./source-access.ts";
+
+/** Records per read from a KV Connect server: what Deno's own `list` asks for at most. A failed read halves it, down to 1 within its attempts. */
+const REMOTE_PAGE_RECORDS = 500;
+/** Each page that arrives lets the next grow by this factor. On a link that is too slow, about one read in eight then fails. */
+const REMOTE_PAGE_GROWTH = 1.1;
 
 export interface RemoteOptions {
   readonly source: Source;

@@ -5,7 +5,12 @@ import { type ClusterRecord, pathsOf } from "@kvorum/launchers";
 import { type Restore, restoreStores, type StateRow } from "@kvorum/replica";
 import { type LmdbStoresOptions, openLmdbStores, saveArchiveReports } from "@kvorum/storage";
 import { datacentersOf, learnersOf, regionOf, votersOf } from "@kvorum/wan";
-import { RESTORE_SKIP_SHARE } from "../limits.ts";
+
+/**
+ * A restore skips up to this share of the log indexes that are left, at first 2^42. Two restores of a million entries each then overlap with
+ * a probability below one in a million, and a chain of a thousand restores leaves 10^11 indexes.
+ */
+const RESTORE_SKIP_SHARE = 1 / 64;
 
 /** A backup, or a point of an archive. */
 export interface RestoreSource extends AsyncDisposable {

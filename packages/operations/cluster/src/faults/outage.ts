@@ -1,7 +1,12 @@
 // Shared by the simulator's outages of datacenters and regions: powering nodes off, and the operator who forces a failover.
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { ReplicaStatus } from "@kvorum/replica";
-import { OUTAGE_POLL_MS, OUTAGE_RETRY_MS } from "../limits.ts";
+
+/** How often a simulated outage checks its precondition: often enough to catch a planned failover halfway. */
+const OUTAGE_POLL_MS = 100;
+/** The simulated operator's reaction time before each attempt at a forced failover. */
+const OUTAGE_RETRY_MS = 1_000;
+
 import type { PrimaryLoss, SimControls, SimulatorControls } from "./fault-controls.ts";
 
 export interface Simulation {

@@ -6,8 +6,11 @@ import { type DatacenterId, formatDuration, KvorumError } from "@kvorum/base";
 import { hasDelayBegun, isApplyPaused } from "@kvorum/replica";
 import { allowForDelay } from "@kvorum/wan";
 import type { Cluster, ClusterNodeStatus, DatacenterStatus } from "../cluster.ts";
-import { CAUGHT_UP_MS_DEFAULT, POLL_INTERVAL_MS } from "../limits.ts";
+import { POLL_INTERVAL_MS } from "../limits.ts";
 import { isOfOneHistory } from "./lag-entries.ts";
+
+/** The default timeout of a wait for the replicas, in ms, as in tests on virtual time: several elections. */
+const CAUGHT_UP_MS_DEFAULT = 60_000;
 
 export interface CatchUpWait {
   /** Default: CAUGHT_UP_MS_DEFAULT, plus the longest delay. */

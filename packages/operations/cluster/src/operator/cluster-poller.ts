@@ -4,8 +4,11 @@ import type { DatacenterId, Region } from "@kvorum/base";
 import { findLeader } from "@kvorum/replica";
 import { type Topology, votersOf } from "@kvorum/wan";
 import type { Cluster, ClusterNode, ClusterNodeStatus } from "../cluster.ts";
-import { FULL_POLL_INTERVAL_MS, POLL_TIMEOUT_MS } from "../limits.ts";
+import { POLL_TIMEOUT_MS } from "../limits.ts";
 import { findNewest } from "./find-newest.ts";
+
+/** A poll of some nodes includes the others this often, in ms, to notice a failover that another command has made. */
+const FULL_POLL_INTERVAL_MS = 1_000;
 
 /** The result of one poll. */
 export interface PolledStatus {

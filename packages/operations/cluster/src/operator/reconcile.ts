@@ -4,14 +4,12 @@
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { ControlRequest, Move } from "@kvorum/replica";
 import type { ClusterNodeStatus, Run } from "../cluster.ts";
-import {
-  MOVE_POLL_BACKOFF_SHARE,
-  MOVE_POLL_INTERVAL_MS,
-  MOVE_POLL_INTERVAL_MS_MAX,
-  MOVE_TIMEOUT_MS,
-} from "../limits.ts";
+import { MOVE_POLL_BACKOFF_SHARE, MOVE_POLL_INTERVAL_MS_MAX, MOVE_TIMEOUT_MS } from "../limits.ts";
 import { ofOneHistory } from "./histories.ts";
 import type { Operator } from "./operator.ts";
+
+/** Poll interval during a region move: well below the write pause being measured. */
+const MOVE_POLL_INTERVAL_MS = 30;
 
 /** The next step; includes the moves of @kvorum/replica. */
 export type NextStep = Exclude<Move, { readonly kind: "done" }> | { readonly kind: "done" };

@@ -5,13 +5,14 @@
 import { type DatacenterId, mustExist } from "@kvorum/base";
 import type { ClockOffset, ClusterClock, NodeClock } from "@kvorum/cluster";
 import type { AdminConnection } from "@kvorum/protocol";
-import {
-  CLOCK_CORRECTION_MS_MIN,
-  CLOCK_DRIFT_SHARE,
-  CLOCK_OFFSET_AGE_MS_MAX,
-  CLOCK_SAMPLES,
-  WALL_ROUNDING_MS,
-} from "../limits.ts";
+import { CLOCK_OFFSET_AGE_MS_MAX, WALL_ROUNDING_MS } from "../limits.ts";
+
+/** The calls that must bound a clock's offset before it is used, since the first includes connecting and others may meet load. */
+const CLOCK_SAMPLES = 5;
+/** The rates of two quartz clocks differ by less than this share. */
+const CLOCK_DRIFT_SHARE = 100e-6;
+/** An offset that is still possible is corrected only by at least this much, in ms. No report shows a smaller error. */
+const CLOCK_CORRECTION_MS_MIN = 1;
 
 type LocalClock = Pick<ClusterClock, "nowMs" | "wallMs">;
 

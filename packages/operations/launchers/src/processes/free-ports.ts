@@ -6,8 +6,10 @@
 import { randomInt } from "node:crypto";
 import { createServer, type Server } from "node:net";
 import { KvorumError } from "@kvorum/base";
-import { PORT_ATTEMPTS_MAX, PORT_BLOCK, PORT_CLAIM_MS, PORT_MAX, PORT_MIN } from "../limits.ts";
+import { PORT_ATTEMPTS_MAX, PORT_BLOCK, PORT_MAX, PORT_MIN } from "../limits.ts";
 
+/** How long a block stays claimed for nodes that have yet to start, in ms: far longer than a start on a busy machine. */
+const PORT_CLAIM_MS = 120_000;
 const BLOCKS = (PORT_MAX + 1 - PORT_MIN) / PORT_BLOCK;
 
 /**

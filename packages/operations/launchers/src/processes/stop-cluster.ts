@@ -7,10 +7,16 @@ import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { POLL_INTERVAL_MS } from "@kvorum/cluster";
 import type { ControlSignal } from "@kvorum/runtime/platform";
 import { CLUSTER_RECORD_FILE } from "@kvorum/storage";
-import { CLUSTER_STOP_GRACE_MS, NODE_KILL_TIMEOUT_MS, NODE_STOP_TIMEOUT_MS, REMOVE_RETRIES_MAX } from "../limits.ts";
+import { NODE_KILL_TIMEOUT_MS, NODE_STOP_TIMEOUT_MS, REMOVE_RETRIES_MAX } from "../limits.ts";
 import type { ClusterRecord, DatacenterRecord } from "../live/cluster-record.ts";
 import { findProcess, isClusterAlive, isStopping, markStopping, signalNode } from "./cluster-processes.ts";
 import { groupByProcess } from "./shared-processes.ts";
+
+/**
+ * Grace period when the whole cluster stops; then a second SIGTERM makes a node exit immediately. Exceeds the window in
+ * which a node merges two signals (SIGNAL_REPEAT_MS of node), with a margin for late delivery.
+ */
+const CLUSTER_STOP_GRACE_MS = 800;
 
 export interface StoppedCluster {
   readonly stopped: readonly DatacenterId[];

@@ -8,7 +8,6 @@ import { mustExist, type Prng, sumOf } from "@kvorum/base";
 import { findPosition, IN_FLIGHT_MAX, OPERATION_TIMEOUT_MS } from "@kvorum/scenario/internals";
 import { COMMITS_IN_FLIGHT_BYTES_MIN, COMMITS_QUEUED_BYTES_MAX, OPERATIONS_IN_FLIGHT_MAX } from "@kvorum/sdk/remote";
 import type { Activity } from "../load/demand.ts";
-import { REQUEST_ERROR } from "../load/limits.ts";
 import {
   errorShareOf,
   isBusy,
@@ -21,6 +20,9 @@ import type { Resource, ResourceLoad } from "../load/request-demand.ts";
 import { abandonedShareOf, drawRetriesMs, rejectedShareOf } from "../load/retry-model.ts";
 import { clamp, intervalOf, numberAt } from "../load/sample.ts";
 import type { SampledLoad } from "../load/sampled-load.ts";
+
+/** The assumed error of the work that requests give a CPU, a disk or a link, and of the mean time that retries take. */
+const REQUEST_ERROR = { work: 0.005, retries: 0.1 } as const;
 
 interface BoundedLoad extends ResourceLoad, QueueLoad {
   readonly resource: Resource;

@@ -13,7 +13,7 @@ import {
   unionOf,
 } from "@kvorum/scenario/internals";
 import { type KeyWriter, type WorkloadKey, workloadKeyOf } from "../load/key-model.ts";
-import { DISCONNECTED_MS, MISSED_EVENTS_MAX, RARELY_STALE } from "../load/limits.ts";
+import { DISCONNECTED_MS, MISSED_EVENTS_MAX } from "../load/limits.ts";
 import { type Block, type Interval, lengthMsOf } from "../load/sample.ts";
 import { weightOf } from "./client-operations.ts";
 import { estimateDistribution } from "./distributions.ts";
@@ -30,6 +30,9 @@ import {
 } from "./estimate.ts";
 import { Population, type PopulationSource, type Sample, type Scope } from "./population.ts";
 import type { SampledRun } from "./sampled-run.ts";
+
+/** A read is counted with its probability of being stale if that is below this, since a sample would hold too few stale ones. */
+const RARELY_STALE = 0.2;
 
 interface ObservedRead {
   readonly read: EventualRead;

@@ -10,8 +10,6 @@ export const SAMPLE_BUDGET = {
   valueBytes: 36e6,
   durationMs: 3_600_000,
 } as const;
-/** Whatever its `scale`, a run simulates this many operations or this share of its time. Fewer would say little about a p99. */
-export const SAMPLE_MIN = { operations: 20_000, timeShare: 0.15 } as const;
 /** Simulated reads per second, per region and kind. Eventual reads do not affect each other; the others share messages. */
 export const READS_PER_SECOND_MAX = { eventual: 200, other: 1_000 } as const;
 
@@ -51,8 +49,6 @@ export const FAULT_EFFECT_MS_MAX = 30_000;
 
 /** How long the queue of a CPU, a disk or a link is given to drain after an overload, in simulated ms: 5 s of work, at 92% utilization. */
 export const DRAIN_MS_MAX = 60_000;
-/** How long a growing queue is simulated before time is skipped anyway. */
-export const STEADY_WAIT = { operations: 40_000, durationMsMin: 2_500, durationMsMax: 20_000 } as const;
 
 /** The steps in which a backlog is calculated across a gap. */
 export const GAP_STEPS = 64;
@@ -85,8 +81,6 @@ export const PACED_BYTES_PER_MS_MIN = 50;
  * traffic on the link, and of a rate that no link limits.
  */
 export const DRAIN_ERROR = { link: 0.0005, headers: 0.1, otherTraffic: 0.1, unlimited: 0.2 } as const;
-/** The assumed error of the work that requests give a CPU, a disk or a link, and of the mean time that retries take. */
-export const REQUEST_ERROR = { work: 0.005, retries: 0.1 } as const;
 /** What a stored key takes beside its value, and a write beside its value until one was measured, in bytes. */
 export const OVERHEAD_BYTES = { row: 40, write: 120 } as const;
 
@@ -100,5 +94,3 @@ export const REACTION_MS = 1_000;
 export const FAILOVER_REACTION_MS = 6_000;
 /** The longest latency spike of a link between regions, in ms. Spikes are too rare for every window to have one. */
 export const SPIKE_MS = 20;
-/** A read is counted with its probability of being stale if that is below this, since a sample would hold too few stale ones. */
-export const RARELY_STALE = 0.2;

@@ -15,13 +15,16 @@ import {
   LOAD_DISTANCE_MAX,
   READS_PER_SECOND_MAX,
   SAMPLE_BUDGET,
-  SAMPLE_MIN,
   SPIKE_RATE_FACTOR,
-  STEADY_WAIT,
   WINDOW_BLOCKS_MIN,
   WINDOWS_AT_CONSTANT_RATE,
 } from "./limits.ts";
 import { clamp, type Interval, lengthMsOf } from "./sample.ts";
+
+/** Whatever its `scale`, a run simulates this many operations or this share of its time. Fewer would say little about a p99. */
+const SAMPLE_MIN = { operations: 20_000, timeShare: 0.15 } as const;
+/** How long a growing queue is simulated before time is skipped anyway. */
+const STEADY_WAIT = { operations: 40_000, durationMsMin: 2_500, durationMsMax: 20_000 } as const;
 
 export interface WindowSize {
   readonly blockMs: number;

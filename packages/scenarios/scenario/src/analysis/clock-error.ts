@@ -1,7 +1,10 @@
 // Which results of a run depend on the offset between two clocks, and by how much they can be off.
 import { formatList, formatMs } from "@kvorum/base";
 import type { Measured, Metric } from "@kvorum/report";
-import { NOTABLE_CLOCK_ERROR } from "../limits.ts";
+
+/** A report names the error of a clock's offset if it exceeds both. `report compare` ignores smaller differences too. */
+const NOTABLE_CLOCK_ERROR = { msMin: 1, shareMin: 0.02 } as const;
+
 import type { ReplicaRecord } from "../recording/replica-record.ts";
 
 /** Upper bounds, in ms. Each is 0 if both ends read the same clock. */

@@ -1,6 +1,8 @@
 // When a fault may have effects: from its injection until shortly after the replicas have caught up.
 import type { Measured } from "@kvorum/report";
-import { RECOVERY_GRACE_MS } from "../limits.ts";
+
+/** Calls may fail for this long after the replicas have caught up from a fault, in ms: an election takes up to 3 s, and a reconnect 2 s. */
+const RECOVERY_GRACE_MS = 5_000;
 
 export type Faults = Pick<Measured, "faults" | "recoveries">;
 

@@ -9,9 +9,16 @@ import { countBefore } from "@kvorum/base";
 import type { NodeMeasurements } from "@kvorum/protocol";
 import type { FaultRow, Outage, Uncertainty } from "@kvorum/report";
 import { unionOf } from "../intervals.ts";
-import { OUTAGE_CALM_MS, OUTAGE_CAUSE_MS_MAX, OUTAGE_RESOLUTION_MS, OUTAGE_UNEXPLAINED_MS_MIN } from "../limits.ts";
+import { OUTAGE_CAUSE_MS_MAX } from "../limits.ts";
 import { lengthOf, type Period } from "../recording/time-above-query.ts";
 import type { AvailabilitySample } from "../workload/probes/availability-probe.ts";
+
+/** An outage ends once writes succeed for this long, in ms: single writes can succeed between two failures. */
+const OUTAGE_CALM_MS = 500;
+/** An outage is exact unless its region had no write in flight for longer than this, in ms. A probe writes more often by default. */
+const OUTAGE_RESOLUTION_MS = 250;
+/** Without a probe, an election or a crash, a shorter pause between acknowledgements is no outage, in ms: a slow disk causes such pauses. */
+const OUTAGE_UNEXPLAINED_MS_MIN = 2_000;
 
 /** The events of the run. Times are ms since the start of the load. */
 export interface OutageContext {

@@ -25,7 +25,12 @@ import {
   votersOf,
   WanModel,
 } from "@kvorum/wan";
-import { PREDICTED_DRAW_INTERVAL_MS, PREDICTED_DRAWS, PREDICTED_MESSAGE_BYTES } from "../limits.ts";
+import { PREDICTED_MESSAGE_BYTES } from "../limits.ts";
+
+/** Writes sampled for a visibility prediction: a fraction of one in a thousand is then accurate to 0.1 %. */
+const PREDICTED_DRAWS = 4_000;
+/** Interval between two samples, in ms: longer than jitter is correlated, so that they are independent. */
+const PREDICTED_DRAW_INTERVAL_MS = 1_000;
 
 export interface PredictionOptions {
   readonly topology: Topology;

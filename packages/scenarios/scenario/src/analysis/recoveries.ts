@@ -3,7 +3,6 @@ import { countBefore, type Region } from "@kvorum/base";
 import { RAFT_TIMING, SILENT_ELECTION_TIMEOUTS } from "@kvorum/replica";
 import type { FaultRow, Recovery, RegionBacklog } from "@kvorum/report";
 import {
-  BACKLOG_CALM_MS,
   BACKLOGS_PER_BUCKET_MAX,
   CAUGHT_UP_MARGIN_MS,
   DELAY_RESOLUTION_SHARE,
@@ -16,6 +15,8 @@ import type { Commit } from "./commit-history.ts";
 import { peakExposureOf, roundMs } from "./exposure.ts";
 import type { RunRecord } from "./run-record.ts";
 
+/** A region's backlog ends once its lag is normal for this long, in ms: near a link's capacity, lag crosses the line many times. */
+const BACKLOG_CALM_MS = 500;
 /** On virtual time a wiped replica is empty in the instant in which its fault ends. Covers rounding, in ms. */
 const SAME_INSTANT_MS = 0.001;
 /** A demoted voter receives no entries until it becomes a learner, after at most about this long. */

@@ -3,9 +3,12 @@
 // A leader loses its traces when it crashes, so some candidates will have none. The candidates are therefore spread over
 // the whole run. Taking the latest writes instead would find complete traces, but their latency may not be typical.
 import { medianOf } from "@kvorum/measurements";
-import { SPACE_TIME_CANDIDATES, SPACE_TIME_RECENT_ENTRIES } from "../limits.ts";
+import { SPACE_TIME_CANDIDATES } from "../limits.ts";
 import { type AcknowledgedWrites, type Acknowledgement, indexOf } from "../recording/acknowledged-writes.ts";
 import type { PlacedPhase } from "../run-plan.ts";
+
+/** Candidates come from this many newest entries: half of the traces that a node keeps. */
+const SPACE_TIME_RECENT_ENTRIES = 4_000;
 
 export interface TypicalWritesOptions {
   readonly writes: Pick<AcknowledgedWrites, "all" | "lastIndex">;

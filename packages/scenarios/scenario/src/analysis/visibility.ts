@@ -2,9 +2,13 @@
 
 import { quantileOf } from "@kvorum/measurements";
 import type { Cdf, Visibility } from "@kvorum/report";
-import { VISIBILITY_MEASURED_STEPS, VISIBILITY_POINTS } from "../limits.ts";
 import type { RegionRecorder } from "../recording/region-recorder.ts";
 import { type Prediction, visibleShareAfter } from "./predict-visibility.ts";
+
+/** Points of P(visible after t) in a report. */
+const VISIBILITY_POINTS = 60;
+/** Steps in which its measured share grows. */
+const VISIBILITY_MEASURED_STEPS = 1_000;
 
 /** From the acknowledgement until 99.9 % of the writes are visible. Probes that were never seen count. */
 export function visibilityOf(

@@ -9,8 +9,20 @@ import type { Operation, Outcome } from "@kvorum/kv";
 import { livenessOf, readScopedProcessIdentity } from "@kvorum/runtime/platform";
 import type { KvObserver } from "@kvorum/sdk";
 import { z } from "zod";
-import { DATABASE_LEASE, OPERATION_TIMEOUT_MS } from "../limits.ts";
+import { OPERATION_TIMEOUT_MS } from "../limits.ts";
 import type { Isolation } from "../run/isolation-port.ts";
+
+/** The lease that tells other machines that temporary databases are in use. */
+const DATABASE_LEASE = {
+  /** A killed run's databases remain this long. A console's are small, and frequent renewals would show in its charts. */
+  durationMs: { run: 15_000, console: 1_800_000 },
+  /** Renewals per duration, so that the lease outlasts an election or a failover. */
+  renewals: 3,
+  /** Backoff after a failed renewal. */
+  retryMs: 250,
+  /** A lease also expires during an outage. Its owner gets this long to renew it once the cluster answers again. */
+  graceMs: 3_000,
+} as const;
 
 type OwnerKind = keyof typeof DATABASE_LEASE.durationMs;
 

@@ -8,10 +8,13 @@ import {
   pollingGroups,
 } from "@kvorum/cluster";
 import { versionstampToHex } from "@kvorum/keyspace";
-import { LOG_TAIL_LEADER_INTERVALS, LOG_TAIL_STALL_INTERVALS_MAX } from "../limits.ts";
+import { LOG_TAIL_STALL_INTERVALS_MAX } from "../limits.ts";
 import { isAbandoned } from "./abandoned-branches.ts";
 import { type FinalLog, indexOf, type LoggedCommit } from "./acknowledged-writes.ts";
 import { Spool } from "./spool.ts";
+
+/** Other nodes are read if the leader has not been for this many intervals between reads of the log: one response may be late. */
+const LOG_TAIL_LEADER_INTERVALS = 2;
 
 interface Interval {
   readonly fromMs: number;

@@ -1,7 +1,7 @@
 // All that a run reads from the nodes while its clients are active: their logs, journals, statuses, delays and measurements.
 import type { Cluster, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
 import type { NodeMeasurements } from "@kvorum/protocol";
-import { JOURNAL_INTERVAL_MS, MONITOR_INTERVAL_MS, MONITOR_INTERVAL_MS_MAX } from "../limits.ts";
+import { JOURNAL_INTERVAL_MS, MONITOR_INTERVAL_MS_MAX } from "../limits.ts";
 import { intervalIn, isRecordedAt, type RunPlan } from "../run-plan.ts";
 import { ClusterMonitor } from "./cluster-monitor.ts";
 import { ClusterSampler } from "./cluster-sampler.ts";
@@ -11,6 +11,9 @@ import { MachineDisk } from "./machine-disk.ts";
 import { observedNode } from "./observed-node.ts";
 import type { RunRecorder } from "./run-recorder.ts";
 import { SchedulingDelays } from "./scheduling-delays.ts";
+
+/** Between two reads of the log during a run: the 64 KiB logs of a chaos run last several times as long. */
+const MONITOR_INTERVAL_MS = 250;
 
 interface ClusterObserverOptions {
   readonly cluster: Cluster;

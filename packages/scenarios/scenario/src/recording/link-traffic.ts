@@ -3,7 +3,10 @@ import type { DatacenterId } from "@kvorum/base";
 import type { JournalPage } from "@kvorum/protocol";
 import type { LinkTraffic } from "@kvorum/report";
 import type { LinkCounters } from "@kvorum/wan";
-import { BUSY_LINK_SHARE_MIN } from "../limits.ts";
+
+/** A link's samples are kept from this utilization on: well below a saturated one's. */
+const BUSY_LINK_SHARE_MIN = 0.5;
+
 import type { RunPlan } from "../run-plan.ts";
 
 /** The time between two samples of a link. Times are by the cluster's clock. */

@@ -1,7 +1,9 @@
 // The flushes of a cluster on this machine. All its datacenters share one drive, which real ones do not.
 import { formatMs } from "@kvorum/base";
 import { type Distribution, DRIVE, DurationHistogram } from "@kvorum/measurements";
-import { FLUSH_WAKE_UPS } from "../limits.ts";
+
+/** A flush waits for a CPU before its thread starts it, after the drive has finished, and before the event loop takes the result. */
+const FLUSH_WAKE_UPS = 3;
 
 export class MachineDisk {
   readonly #flushes = new DurationHistogram();

@@ -8,8 +8,18 @@ import type { ClusterClock } from "@kvorum/cluster";
 import { type Distribution, DurationHistogram, SCHEDULING_SAMPLE_INTERVAL_MS } from "@kvorum/measurements";
 import type { Scheduling } from "@kvorum/report";
 import { findCoarseTimerTickMs } from "@kvorum/runtime";
-import { BUSY_WAKE_DELAY_MS, SCHEDULING_DRAWS, SCHEDULING_WINDOW_SAMPLES, WAKE_UPS } from "../limits.ts";
+import { BUSY_WAKE_DELAY_MS } from "../limits.ts";
 import type { PlacedPhase } from "../run-plan.ts";
+
+/**
+ * The event loop iterations that an operation waits for. The runner starts it and takes the response. A node reads the request, ends its
+ * emulated delay, serves it, ends the response's delay and writes it. Replication takes as many again.
+ */
+const WAKE_UPS = { local: { runner: 2, nodes: 5 }, replicated: { runner: 2, nodes: 10 } } as const;
+/** Sums from which the added delay is estimated: ten lie beyond the highest percentile of a report. */
+const SCHEDULING_DRAWS = 10_000;
+/** A wake-up's delay is drawn from this many consecutive samples. They span 250 ms, the precision of a node's sample times. */
+const SCHEDULING_WINDOW_SAMPLES = 5;
 
 /** A wake-up that was due at `atMs`, since the start of the load. */
 interface Sample {

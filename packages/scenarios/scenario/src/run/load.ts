@@ -1,18 +1,17 @@
 // How a run executes its workloads: all operations, or sampled parts with the time between them skipped.
 import { mustExist } from "@kvorum/base";
 import type { Cluster, ClusterClock, SamplingControls } from "@kvorum/cluster";
-import {
-  FULLY_SAMPLED_MS_MAX,
-  IN_FLIGHT_MAX,
-  PROGRESS_INTERVAL_MS,
-  PROGRESS_INTERVAL_SIM_MS_MAX,
-  PROGRESS_REPORTS_SIM,
-} from "../limits.ts";
+import { FULLY_SAMPLED_MS_MAX, IN_FLIGHT_MAX, PROGRESS_INTERVAL_SIM_MS_MAX } from "../limits.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { RunPlan } from "../run-plan.ts";
 import { runOpenLoop } from "./open-loop.ts";
 import type { LoadPort, MetricContext, ResultsPort, SampledLoadOptions, StartSampling } from "./sampling-ports.ts";
 import { ScenarioClock } from "./scenario-clock.ts";
+
+/** Between two progress reports, in ms: four a second is smooth enough and costs nothing. */
+const PROGRESS_INTERVAL_MS = 250;
+/** Progress reports of a long run on virtual time, where a quarter of a second passes in milliseconds. */
+const PROGRESS_REPORTS_SIM = 200;
 
 /** The parts of a run that are built on its load's clock. */
 export interface LoadParts extends Omit<SampledLoadOptions, "cluster" | "plan" | "controls" | "clock"> {

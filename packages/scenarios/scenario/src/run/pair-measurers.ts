@@ -3,7 +3,10 @@
 import type { ClusterNode } from "@kvorum/cluster";
 import { isLinkAsConfigured } from "@kvorum/report";
 import type { Topology } from "@kvorum/wan";
-import { LINK_FIRST_SAMPLES } from "../limits.ts";
+
+/** Round trips measured per link in a live run's first attempts. Pings are sequential, so fifteen on a long link take seconds. */
+const LINK_FIRST_SAMPLES = [3, 5] as const;
+
 import { linkRowOf } from "./measure-links.ts";
 
 type Measurer = Pick<ClusterNode, "datacenter" | "measureLinks">;

@@ -2,7 +2,10 @@
 import { formatMs, KvorumError } from "@kvorum/base";
 import type { Cluster, SuspensionDetector } from "@kvorum/cluster";
 import { SCHEDULING_SAMPLE_INTERVAL_MS } from "@kvorum/measurements";
-import { CLOCK_JUMP_MS_MIN } from "../limits.ts";
+
+/** A node's clock that moves by this much against the runner's between two journal pages was suspended, in ms. Drift is far less. */
+const CLOCK_JUMP_MS_MIN = 1_000;
+
 import type { ReplicaRecord } from "../recording/replica-record.ts";
 
 export function suspendedRunError(cause: string): KvorumError {

@@ -11,9 +11,26 @@ import {
   OPERATION_TIMEOUT_MS,
   PROBE_KEY_PART,
   QUIESCE_TIMEOUT_MS,
-  WARM_UP,
 } from "../limits.ts";
 
+/** The operations that every live node serves before the links are checked. */
+const WARM_UP = {
+  /** Both leave CPU time for the compilers' threads. A write reaches every node, and its path is the longest. */
+  writeIntervalMs: 10,
+  readIntervalMs: 50,
+  /** The timers are checked after every second read of the journals, which gives ten samples per node. */
+  windowReads: 2,
+  /** Half of the share at which a run counts as unreliable. */
+  lateShareMax: 0.05,
+  /** On few cores the timers stay late under this load. There, each further process needs about this long to compile its code. */
+  processMsMax: 1_200,
+  durationMsMax: 12_000,
+  /** A node whose journal has had this many records is warm: it has applied hundreds of entries during a run or a warm-up. */
+  journalRecords: 1_000,
+  valueBytes: 100,
+  /** Writes need every link to have this bandwidth, over twenty times what they use. */
+  bytesPerSecondMin: 500_000,
+} as const;
 const KEY = [PROBE_KEY_PART, "warm-up"] as const;
 
 /**

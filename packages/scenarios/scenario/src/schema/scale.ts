@@ -1,12 +1,14 @@
 // Decides whether a scenario is sampled: a run that is too large to simulate whole estimates its results from parts of it.
 import { formatDuration, sumOf } from "@kvorum/base";
-import { FUNCTION_RUN, SAMPLED_OPERATIONS_MIN, STORED_BYTES, UNSCALED, VISIBILITY_PROBE_READS } from "../limits.ts";
+import { FUNCTION_RUN, STORED_BYTES, UNSCALED, VISIBILITY_PROBE_READS } from "../limits.ts";
 import { expectedArrivals } from "../workload/arrivals.ts";
 import { sizesFrom } from "../workload/value-sizes.ts";
 import type { CheckedScenario, ReportProblem } from "./checked-scenario.ts";
 import type { ScenarioFields } from "./scenario-fields.ts";
 import { storedBytesOf } from "./volume.ts";
 
+/** On virtual time a run is sampled beyond this many operations, about a minute of CPU time. In a run of over an hour, heartbeats take as long. */
+const SAMPLED_OPERATIONS_MIN = { short: 200_000, long: 20_000 } as const;
 /** What a stored key takes in memory beside its value, in bytes. */
 const KEY_BYTES = 100;
 

@@ -1,6 +1,11 @@
 // The values of a setting as the command line gives them: a list, or a range of numbers or durations.
 import { findDurationMs, KvorumError } from "@kvorum/base";
-import { SWEEP_LOGARITHMIC_RATIO, SWEEP_POINTS_MAX, SWEEP_RANGE_POINTS } from "../limits.ts";
+import { SWEEP_POINTS_MAX } from "../limits.ts";
+
+/** Points of a range without a step: enough to show the shape of a curve. */
+const SWEEP_RANGE_POINTS = 8;
+/** A range whose ends differ by this factor is spaced and drawn logarithmically. */
+const SWEEP_LOGARITHMIC_RATIO = 20;
 
 export type SettingValue = number | string | boolean;
 

@@ -4,7 +4,13 @@ import type { DatacenterId } from "@kvorum/base";
 import type { PolledStatus } from "@kvorum/cluster";
 import { caughtUpIndexOf } from "@kvorum/replica";
 import { datacentersOf, type Topology } from "@kvorum/wan";
-import { CAUGHT_UP_WITHIN_MS } from "../limits.ts";
+
+/**
+ * A region has caught up when it has applied what was committed this long ago, in ms: under load no replica is fully
+ * current.
+ */
+const CAUGHT_UP_WITHIN_MS = 1_000;
+
 import type { Condition } from "../schema/timeline-schema.ts";
 
 export interface ConditionOptions {

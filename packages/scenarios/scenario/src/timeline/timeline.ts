@@ -26,11 +26,15 @@ import {
 } from "@kvorum/cluster";
 import type { FailoverRow, FaultRow } from "@kvorum/report";
 import { schemaProblems } from "@kvorum/wan";
-import { CONDITION_POLL_MS, LIVE_CONDITION_POLL_MS } from "../limits.ts";
 import { placesIn } from "../schema/find-place.ts";
 import { type Condition, type FaultInput, faultKindsOf, type TimelineStep } from "../schema/timeline-schema.ts";
 import { createCondition, describeCondition } from "./condition.ts";
 import { actionOf, drawFaults } from "./random-faults.ts";
+
+/** Polling interval while a timeline step waits for its condition, in ms: a fifth of the shortest election. */
+const CONDITION_POLL_MS = 50;
+/** The same on live nodes, whose CPU time each call takes, if the step does not wait for an election. */
+const LIVE_CONDITION_POLL_MS = 250;
 
 export interface TimelineOptions {
   readonly steps: readonly TimelineStep[];

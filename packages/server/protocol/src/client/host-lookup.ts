@@ -7,7 +7,10 @@ import dns, { type LookupAddress } from "node:dns";
 import { access } from "node:fs";
 import { isIP, type LookupFunction } from "node:net";
 import { realTime } from "@kvorum/runtime";
-import { LOOKUP_FALLBACK_MS, THREAD_POOL_SIZE_DEFAULT, THREAD_POOL_SIZE_MAX } from "../limits.ts";
+import { THREAD_POOL_SIZE_DEFAULT, THREAD_POOL_SIZE_MAX } from "../limits.ts";
+
+/** How long a lookup may take before the name's last addresses are used, in ms: more than DNS across an ocean, less than a dial. */
+const LOOKUP_FALLBACK_MS = 400;
 
 type Addresses = readonly LookupAddress[];
 

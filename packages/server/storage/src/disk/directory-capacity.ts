@@ -5,9 +5,11 @@
 
 import { type CancelTimer, type DiskCapacity, outOfSpace } from "@kvorum/replica";
 import { realTime } from "@kvorum/runtime";
-import { DISK_BYTES_PER_ENTRY_BYTE, SPACE_CHECK_BYTES, SPACE_CHECK_INTERVAL_MS } from "../limits.ts";
+import { DISK_BYTES_PER_ENTRY_BYTE, SPACE_CHECK_BYTES } from "../limits.ts";
 import type { Volume } from "./volume.ts";
 
+/** Free-space polling interval, in ms: an idle store rarely wakes, and blocked writes resume promptly. */
+const SPACE_CHECK_INTERVAL_MS = 250;
 /** In multiples of the margin. The recovery threshold is well above the full threshold, to avoid flapping. */
 const EXHAUSTED_BELOW = 0.5;
 const AVAILABLE_FROM = 1.5;

@@ -5,7 +5,12 @@
 import { fstatSync, statSync, utimesSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { isPermitted } from "@kvorum/runtime";
-import { COARSE_FILE_TIME_MS, FILE_TIME_MS, RESERVED_INODE_MAX } from "../limits.ts";
+import { RESERVED_INODE_MAX } from "../limits.ts";
+
+/** How much rounding can make two views of a file's time differ, in ms. */
+const FILE_TIME_MS = 1;
+/** The same through a mount that shows whole seconds. FAT has steps of two. */
+const COARSE_FILE_TIME_MS = 2_000;
 
 export interface FileOrigin {
   readonly inode: string;

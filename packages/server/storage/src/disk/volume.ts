@@ -1,8 +1,10 @@
 // A file system as full-disk handling sees it: a real one, or a memory disk.
 import { type StatsFs, statfsSync } from "node:fs";
-import { MARGIN_BYTES_MAX, MARGIN_BYTES_MIN, MARGIN_SHARE } from "../limits.ts";
+import { MARGIN_BYTES_MAX, MARGIN_BYTES_MIN } from "../limits.ts";
 import { Ballast } from "./ballast.ts";
 
+/** The share of a disk that is left free, for writes that are in flight when it becomes full. */
+const MARGIN_SHARE: number = 1 / 16;
 const UNKNOWN: DiskSpace = { freeBytes: Number.POSITIVE_INFINITY, marginBytes: MARGIN_BYTES_MAX };
 
 /** The file system of a data directory. */

@@ -7,8 +7,11 @@ import { assert } from "@kvorum/base";
 import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { padFile } from "../disk/pad-file.ts";
 import type { AssertHeld } from "../disk/synced-file.ts";
-import { COMMIT_PAGES, PAGE_SIZE_BYTES, SPARE_BYTES_MAX, SPARE_BYTES_MIN } from "../limits.ts";
+import { PAGE_SIZE_BYTES, SPARE_BYTES_MAX, SPARE_BYTES_MIN } from "../limits.ts";
 import type { BinaryDatabase } from "./database.ts";
+
+/** A commit's fixed overhead in pages: the paths to the roots of its tables, and LMDB's free list. */
+const COMMIT_PAGES = 16;
 
 /** The size of a commit's changes. */
 export interface CommitSize {

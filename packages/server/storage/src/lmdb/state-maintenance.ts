@@ -2,8 +2,15 @@
 import { isOutOfSpace, type StateUsage } from "@kvorum/replica";
 import { realTime } from "@kvorum/runtime";
 import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
-import { MAINTENANCE_INTERVAL_MS, REWRITE_FREE_BYTES_MIN, REWRITE_RETRY_STEPS, SCRUB_PAUSE_STEPS } from "../limits.ts";
+import { REWRITE_FREE_BYTES_MIN } from "../limits.ts";
 import { PacedScrub, type ReadRows } from "./scrub.ts";
+
+/** Interval of the background scrub's steps and of the check for free pages, in ms. The scrub covers about 1 GB an hour. */
+const MAINTENANCE_INTERVAL_MS = 1_000;
+/** Intervals between two passes of the scrub: ten minutes, so that a small state is not read all the time. */
+const SCRUB_PAUSE_STEPS = 600;
+/** Intervals to wait before retrying a rewrite that failed for lack of space. */
+const REWRITE_RETRY_STEPS = 10;
 
 export interface StateMaintenanceOptions {
   readonly capacity: Pick<DirectoryCapacity, "isFull" | "marginBytes">;

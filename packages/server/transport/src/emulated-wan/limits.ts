@@ -18,7 +18,5 @@ export const DELIVERIES_PER_ITERATION_MAX = 100;
  */
 export const STAMP_AGE_MS_MAX = 5_000;
 
-/** A node tells its peers when it has used this much time of a shared link, in ms: at most 200 notes a second. */
-export const SHARED_USE_MS_MIN = 5;
 /** Less use than that within this many ms, 2% of the link, is not told: it would delay the peers' messages in a lump. */
 export const SHARED_USE_AGE_MS_MAX = 250;

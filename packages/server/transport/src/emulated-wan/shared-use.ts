@@ -2,7 +2,10 @@
 // own queue for that limit. Each process reports its traffic to the others, which add it to their queues.
 import { ByteReader, ByteWriter } from "@kvorum/base";
 import type { LinkModel } from "@kvorum/wan";
-import { SHARED_USE_AGE_MS_MAX, SHARED_USE_MS_MIN } from "./limits.ts";
+import { SHARED_USE_AGE_MS_MAX } from "./limits.ts";
+
+/** A node tells its peers when it has used this much time of a shared link, in ms: at most 200 notes a second. */
+const SHARED_USE_MS_MIN = 5;
 
 export interface SharedUse {
   /** The name of the queue. */

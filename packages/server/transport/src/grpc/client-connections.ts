@@ -4,9 +4,11 @@
 // kernel still acknowledges packets, so silence alone never closes a connection here. TCP keepalive detects an
 // unreachable host on idle connections, and the kernel's retransmission count does on active ones.
 import type { ServerHttp2Session } from "node:http2";
-import { CONNECTION_LOOK_INTERVAL_MS } from "../limits.ts";
 import { peerOf } from "./server-connections.ts";
 import { type ConnectionPorts, findUnacknowledged } from "./unacknowledged.ts";
+
+/** How often a server pings its connections and checks the unresponsive ones, in ms. */
+const CONNECTION_LOOK_INTERVAL_MS = 5_000;
 
 interface Connection {
   readonly session: ServerHttp2Session;

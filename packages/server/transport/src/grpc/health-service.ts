@@ -2,8 +2,9 @@
 // that is not ready, so their services are SERVING until it stops.
 import type { Server } from "@grpc/grpc-js";
 import { HealthImplementation } from "grpc-health-check";
-import { READINESS_POLL_INTERVAL_MS } from "../limits.ts";
 
+/** How often a node checks its readiness for the watchers of its gRPC health, in ms. Other health calls check it themselves. */
+const READINESS_POLL_INTERVAL_MS = 1_000;
 const CLIENT_SERVICES = ["", "kvorum.v1.Kv"];
 const OTHER_SERVICES = ["kvorum.v1.Replication", "kvorum.v1.Admin"];
 

@@ -6,7 +6,12 @@ import type { Server } from "@grpc/grpc-js";
 import { assert } from "@kvorum/base";
 import { CONNECTION_WINDOW_BYTES, STREAM_WINDOW_BYTES } from "@kvorum/protocol";
 import { type ConnectionLimit, remoteKeyOf } from "../connection-limit.ts";
-import { TCP_KEEPALIVE_IDLE_MS } from "../limits.ts";
+
+/**
+ * TCP keepalive idle time, in ms. The kernel then sends ten probes a second apart, so a dead connection closes after 15
+ * s.
+ */
+const TCP_KEEPALIVE_IDLE_MS = 5_000;
 
 /** Precondition: the server was bound in this event loop iteration, so no client has connected yet. */
 export function onConnection(

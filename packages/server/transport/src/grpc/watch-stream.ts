@@ -13,10 +13,13 @@ import {
   type WatchResponse,
   watchToMessage,
 } from "@kvorum/protocol";
-import { WATCH_OUTGOING_BYTES_MAX, WATCH_POLL_MS } from "../limits.ts";
+import { WATCH_OUTGOING_BYTES_MAX } from "../limits.ts";
 import type { OperationIntake } from "../operation-intake.ts";
 import { type Caller, departure } from "./caller.ts";
 import { errorFromOutcome, outcomeBytes, receive, submit } from "./exchange.ts";
+
+/** Long-poll duration of a plain gRPC client's watch, in ms. Bounds how long a poll outlives its client. */
+const WATCH_POLL_MS = 10_000;
 
 export type WatchCall = ServerWritableStream<WatchRequest, MessageInit<WatchResponse>>;
 type ReadOutcome = Extract<Outcome, { readonly kind: "read" }>;

@@ -2,7 +2,11 @@
 // The clocks outlive the datacenter's processes.
 import { createInstantMs, createWallMs, type InstantMs, type WallMs } from "@kvorum/base";
 import type { CancelTimer, Clock } from "@kvorum/replica";
-import { CLOCK_ROUNDING_MS, TIMER_MS_MIN } from "./limits.ts";
+
+/** Timers fire this late, in ms, so that a drifting clock surely shows their instant; doubles resolve 1e-9 ms at 10^7 ms. */
+const CLOCK_ROUNDING_MS = 1e-6;
+/** The shortest timer of a node, in ms, as with Node's setTimeout. */
+const TIMER_MS_MIN = 1;
 
 /** How a datacenter's clocks differ from true time. */
 export interface ClockSettings {

@@ -10,7 +10,10 @@ import {
   type Stores,
 } from "@kvorum/storage";
 import type { ClusterTime } from "./cluster-time.ts";
-import { FLUSH_MS } from "./limits.ts";
+
+/** How long a flush of a simulated disk takes, in ms: a common disk's median (docs/reference/benchmark.md). */
+const FLUSH_MS = 0.3;
+
 import type { SimMachine } from "./sim-machine.ts";
 
 export interface SimDisk {

@@ -6,8 +6,13 @@
 // reaction nested deeper than the drain runs one event late, in the same order in every run.
 import { broken } from "@kvorum/base";
 import { EventHeap, type ScheduledEvent } from "./event-heap.ts";
-import { GENERATIONS_AT_STANDSTILL_MAX, MICROTASK_DEPTH_ALWAYS, MICROTASK_DEPTH_MAX, STANDSTILL_MS } from "./limits.ts";
+import { GENERATIONS_AT_STANDSTILL_MAX, MICROTASK_DEPTH_MAX, STANDSTILL_MS } from "./limits.ts";
 
+/**
+ * After an event that does not report a settled promise. Stores may settle some without a flush, and those wait an
+ * event or two.
+ */
+const MICROTASK_DEPTH_ALWAYS = 2;
 const SETTLED = Promise.resolve();
 
 export class VirtualTimeline {

@@ -1,7 +1,10 @@
 // A replica's clock on virtual time: exact, shared by all replicas, and advanced only by the caller.
 import { assert, createInstantMs, createWallMs, type InstantMs } from "@kvorum/base";
 import type { CancelTimer, Clock } from "@kvorum/replica";
-import { VIRTUAL_WALL_START_AT_MS } from "./limits.ts";
+
+/** The initial virtual wall clock: 2023-11-14T22:13:20Z. */
+const VIRTUAL_WALL_START_AT_MS = 1_700_000_000_000;
+
 import { VirtualTimeline } from "./timeline.ts";
 
 /** Callbacks due at the same instant run in scheduling order. */

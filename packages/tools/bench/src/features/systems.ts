@@ -16,7 +16,6 @@ import {
 } from "@kvorum/launchers";
 import { buildGoClient, findEtcd, type GoClient, startEtcd } from "../etcd/start-etcd.ts";
 import { findDeno, hasReferenceEngine, REFERENCE_PACKAGE } from "../kv-connect/find-peers.ts";
-import { FEATURE_SLICE_MS } from "../limits.ts";
 import { ProgramClient } from "../process/program-client.ts";
 import { startTask } from "../process/run-task.ts";
 import { type BenchOptions, startCluster } from "../start-cluster.ts";
@@ -24,6 +23,8 @@ import type { Side } from "./compare.ts";
 import { type FeatureRequest, type FeatureTask, textOf } from "./feature-task.ts";
 import type { KvApi } from "./kv-program.ts";
 
+/** How long a client runs between two checks of its window's CPU time, in ms. */
+const FEATURE_SLICE_MS = 100;
 const KV_PROGRAM = fileURLToPath(new URL("./kv-program.ts", import.meta.url));
 const BULLMQ_PROGRAM = fileURLToPath(new URL("./bullmq-program.ts", import.meta.url));
 

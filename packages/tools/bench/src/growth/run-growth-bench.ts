@@ -7,15 +7,12 @@ import { DurationHistogram, medianOf } from "@kvorum/measurements";
 import { pause, type Rate } from "../closed-loop.ts";
 import { inTemporaryDirectory } from "../in-temporary-directory.ts";
 import {
-  COMPILE_MS,
   GROWTH_FULL_PLAN,
   GROWTH_QUICK_PLAN,
   KEY_COUNTS,
   KEY_COUNTS_LARGE,
   KEYS,
   LEARNERS,
-  LOG_WRITES,
-  OPENINGS,
   SETTLE_MS,
   VALUE_BYTES,
   VOTERS,
@@ -27,6 +24,15 @@ import { type BenchOptions, startCluster } from "../start-cluster.ts";
 import { FILL_KEYS, type StoreTask } from "../store-task.ts";
 import type { GrowthCurve, GrowthPoint } from "./growth-curve.ts";
 
+/** Writes in the log at a restart; the embedded store compacts its log at 64 MiB. */
+const LOG_WRITES = [1_000, 10_000, 100_000, 300_000] as const;
+/** How often a store is opened: odd, since the median is reported. */
+const OPENINGS = 3;
+/**
+ * JIT warm-up per operation before a store is filled, in ms. Otherwise filling a large store would warm the program up
+ * more than filling a small one, which would seem slower.
+ */
+const COMPILE_MS = 3_000;
 /** Enough to saturate the leader with any number of followers. */
 const BUSY_IN_FLIGHT = 64;
 

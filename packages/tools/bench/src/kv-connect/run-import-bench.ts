@@ -8,17 +8,16 @@ import { KvorumError, mustExist } from "@kvorum/base";
 import { medianOf } from "@kvorum/measurements";
 import { type BenchReport, type BenchRow, rowOf } from "../bench-row.ts";
 import { inTemporaryDirectory } from "../in-temporary-directory.ts";
-import {
-  HEAP_SAMPLE_INTERVAL_MS,
-  IMPORT_FULL_RECORDS,
-  IMPORT_QUICK_RECORDS,
-  IMPORT_ROUNDS,
-  VALUE_BYTES,
-} from "../limits.ts";
+import { IMPORT_FULL_RECORDS, IMPORT_QUICK_RECORDS, VALUE_BYTES } from "../limits.ts";
 import { startTask } from "../process/run-task.ts";
 import type { BenchOptions } from "../start-cluster.ts";
 import { findDeno, hasReferenceEngine, REFERENCE_PACKAGE } from "./find-peers.ts";
 import { REFERENCE_FILE } from "./reference-server.ts";
+
+/** Interleaved imports from each source: odd, since the median is reported. */
+const IMPORT_ROUNDS = 3;
+/** How often the heap of an import is collected and measured, in ms. */
+const HEAP_SAMPLE_INTERVAL_MS = 250;
 
 export interface ImportBenchOptions extends BenchOptions {
   /** Empty: the default count. */

@@ -12,7 +12,7 @@ import { Clients } from "./clients.ts";
 import { eventsBetween } from "./conditions.ts";
 import { Latencies } from "./latencies.ts";
 import { runLightTraffic } from "./light-traffic.ts";
-import { LOST_SHOWN_MAX, POLL_MS_LIVE, POLL_MS_SIM, SAMPLE_MS } from "./limits.ts";
+import { LOST_SHOWN_MAX, SAMPLE_MS } from "./limits.ts";
 import { LiveFlows } from "./live-flows.ts";
 import { RegionLags } from "./region-lags.ts";
 import { ScenarioManager, type ScenarioRunner } from "./scenario-manager.ts";
@@ -21,6 +21,10 @@ import { StartingNodes } from "./starting-nodes.ts";
 import { WatchedKey } from "./watched-key.ts";
 import { WriteTracer } from "./write-tracer.ts";
 
+/** Poll interval for a running cluster. Each poll asks every datacenter. */
+const POLL_MS_LIVE = 250;
+/** Poll interval on virtual time, where a poll sends no messages and time may run ten times slower. */
+const POLL_MS_SIM = 50;
 const WRITING_ACTIONS: readonly UserAction["kind"][] = ["set", "delete", "enqueue", "traffic"];
 
 export interface ClusterControllerOptions {

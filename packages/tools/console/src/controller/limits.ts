@@ -1,9 +1,5 @@
 // Limits of the cluster controller.
 
-/** Poll interval for a running cluster. Each poll asks every datacenter. */
-export const POLL_MS_LIVE = 250;
-/** Poll interval on virtual time, where a poll sends no messages and time may run ten times slower. */
-export const POLL_MS_SIM = 50;
 /** Interval between samples of the time series, in ms. */
 export const SAMPLE_MS = 250;
 /** A new process that has not answered for this long counts as unresponsive, in ms. A busy machine needs several seconds. */
@@ -13,13 +9,9 @@ export const FIRST_ANSWER_MS_MAX = 15_000;
 export const OPERATION_MS_MAX = 10_000;
 /** Timeout of reading the watched key in a region, in ms. No region is further than this from its own clients. */
 export const VALUE_MS_MAX = 500;
-/** A poll waits this long for those values, then shows the previous ones. */
-export const VALUES_WAIT_MS = 10;
 /** Timeout of fetching a write's trace from a datacenter, in ms. A paused one never responds. */
 export const TRACE_MS_MAX = 500;
 
-/** After this, a partial trace is published: a region may be partitioned for long. */
-export const PARTIAL_TRACE_AFTER_MS = 3_000;
 /** Writes that are traced at once; older ones keep their partial trace. */
 export const TRACED_WRITES_MAX = 50;
 

@@ -4,9 +4,12 @@ import type { KvEntryMaybe } from "@kvorum/sdk";
 import type { KeyVersion } from "../protocol/key-version.ts";
 import type { RegionValue, Watched } from "../protocol/scene.ts";
 import type { Clients } from "./clients.ts";
-import { VALUE_MS_MAX, VALUES_WAIT_MS } from "./limits.ts";
+import { VALUE_MS_MAX } from "./limits.ts";
 import { responsesWithin } from "./responses-within.ts";
 import { keyFromText, keyIdFromText, versionOfEntry } from "./typed-text.ts";
+
+/** A poll waits this long for the watched key's values, then shows the previous ones. */
+const VALUES_WAIT_MS = 10;
 
 export interface WatchedKeyOptions {
   readonly cluster: Pick<Cluster, "clock" | "topology">;

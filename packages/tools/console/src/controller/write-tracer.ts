@@ -3,8 +3,11 @@ import type { Cluster, ClusterStatus } from "@kvorum/cluster";
 import { type Acknowledgement, indexOf, spaceTimeOf } from "@kvorum/scenario";
 import { isLost, type LostRange } from "../protocol/key-version.ts";
 import type { Event } from "../protocol/update.ts";
-import { PARTIAL_TRACE_AFTER_MS, TRACED_WRITES_MAX } from "./limits.ts";
+import { TRACED_WRITES_MAX } from "./limits.ts";
 import { traceWrite } from "./write-path.ts";
+
+/** After this, a partial trace is published: a region may be partitioned for long. */
+const PARTIAL_TRACE_AFTER_MS = 3_000;
 
 interface Followed {
   readonly id: number;

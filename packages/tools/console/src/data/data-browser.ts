@@ -37,8 +37,11 @@ import {
 } from "../protocol/api.ts";
 import type { KeyVersion } from "../protocol/key-version.ts";
 import { describeKey, summarizeEntry, summarizeValue, tryDecode, valueText } from "./entry-text.ts";
-import { DATA_TIMEOUT_MS, PAGE_ROWS, QUEUE_TIMEOUT_MS } from "./limits.ts";
+import { DATA_TIMEOUT_MS, QUEUE_TIMEOUT_MS } from "./limits.ts";
 import { findTypeChanges, typeOf } from "./type-changes.ts";
+
+/** Entries per page, and pending messages listed: a few screens, and about 3 MiB of values at most. */
+const PAGE_ROWS = 50;
 
 export class DataBrowser implements DataApi, AsyncDisposable {
   readonly #cluster: Pick<LiveCluster, "record">;

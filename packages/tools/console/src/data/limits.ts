@@ -1,7 +1,5 @@
 // Limits of the Data view.
 
-/** Entries per page, and pending messages listed: a few screens, and about 3 MiB of values at most. */
-export const PAGE_ROWS = 50;
 /** Length of a value's one-line preview: more than a table cell shows. */
 export const PREVIEW_CHARACTERS_MAX = 300;
 /** Timeout of one operation. Outlasts an election. */

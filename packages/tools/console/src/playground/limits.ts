@@ -1,7 +1,5 @@
 // Limits and constants of the playground.
 
-/** Times are binary fractions of a ms, so that their sums and differences, and therefore seeks, are exact. */
-export const MOMENTS_PER_MS = 1024;
 /** Playback speed: cluster time per real time. */
 export const SPEED_MIN = 0.1;
 export const SPEED_MAX = 50;
@@ -14,8 +12,6 @@ export const STEP_MS_MAX = 10_000;
 
 /** Longest recording, in cluster time: replaying 15 minutes takes several seconds. */
 export const RECORDING_MS_MAX = 15 * 60_000;
-/** Interval between cached scenes, in ms of cluster time. 15 minutes take a few MB. */
-export const REMEMBERED_EVERY_MS = 250;
 /** Interval of progress updates during a long seek, in ms of real time. */
 export const IN_TRANSIT_MS = 250;
 /** Length of a URL fragment that browsers and chat applications still accept. */

@@ -1,5 +1,7 @@
 // Rounds times to binary fractions of a millisecond, so that sums and differences, and therefore replays, are exact.
-import { MOMENTS_PER_MS } from "./limits.ts";
+
+/** Times are binary fractions of a ms, so that their sums and differences, and therefore seeks, are exact. */
+const MOMENTS_PER_MS = 1024;
 
 /** The nearest moment. */
 export function momentAt(atMs: number): number {

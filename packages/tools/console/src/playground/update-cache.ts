@@ -2,7 +2,9 @@
 
 import type { Scene } from "../protocol/scene.ts";
 import type { Event, Sample, Update } from "../protocol/update.ts";
-import { REMEMBERED_EVERY_MS } from "./limits.ts";
+
+/** Interval between cached scenes, in ms of cluster time. 15 minutes take a few MB. */
+const REMEMBERED_EVERY_MS = 250;
 
 export class UpdateCache {
   readonly #events: Event[] = [];

@@ -1,7 +1,5 @@
 // Limits of the console's server.
 
-/** Used if free. A stable port can be forwarded from another machine. */
-export const CONSOLE_PORT_DEFAULT = 7_700;
 /** Size of the page's token, in bytes. 16 cannot be guessed. */
 export const TOKEN_BYTES = 16;
 /** Size of a command: the largest is a hand-written scenario. */

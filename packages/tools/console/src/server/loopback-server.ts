@@ -5,8 +5,10 @@ import type { AddressInfo } from "node:net";
 import { createAdaptorServer } from "@hono/node-server";
 import { KvorumError } from "@kvorum/base";
 import type { Hono } from "hono";
-import { CLOSE_MS_MAX, CONSOLE_PORT_DEFAULT } from "./limits.ts";
+import { CLOSE_MS_MAX } from "./limits.ts";
 
+/** Used if free. A stable port can be forwarded from another machine. */
+const CONSOLE_PORT_DEFAULT = 7_700;
 const HOST = "127.0.0.1";
 
 /** Disposal accepts no further request, and waits up to CLOSE_MS_MAX for in-flight responses. */

@@ -17,11 +17,21 @@ import {
 } from "@kvorum/wan";
 import { drawFaults } from "../faults/fault-plan.ts";
 import type { TimedFault } from "../faults/timed-fault.ts";
-import { DATACENTERS_MAX, DELAYS, DRIFT_SHARE_MAX, REGIONS_MAX } from "../limits.ts";
+import { DATACENTERS_MAX, DRIFT_SHARE_MAX, REGIONS_MAX } from "../limits.ts";
 import { drawSequence, type Sequence } from "../sequences/sequence-plan.ts";
 import { drawWorkloads } from "../workloads/workload-plan.ts";
 import type { LoadPlan } from "../workloads/workload-runner.ts";
 
+/** Deliberate delays of regions, in virtual ms. */
+const DELAYS = {
+  /** The share of the runs that have any, and in those the share of the regions. The primary's takes effect after a failover. */
+  runShare: 0.4,
+  regionShare: 0.7,
+  /** From less than a link's delay to more than the region lease. A run waits for it whenever the replicas must agree. */
+  ofRunsMs: [30, 400, 2_000, 12_000],
+  /** No command and no remedy may wait for a delay, so the longest is drawn too. */
+  ofSequencesMs: [400, 2_000, 12_000, 600_000, 600_000],
+} as const;
 const PRESET_SHARE = 0.5;
 /** Voter counts: one has no quorum to lose, two tolerate no failure, five tolerate two. */
 const VOTERS: readonly number[] = [1, 2, 3, 3, 3, 3, 4, 5];

@@ -13,12 +13,15 @@ import {
   VirtualTime,
 } from "@kvorum/sim-cluster";
 import type { Topology } from "@kvorum/wan";
-import { FLUSH_JITTER_SHARE, LOG_FILE_BYTES_CHOICES } from "../limits.ts";
+import { LOG_FILE_BYTES_CHOICES } from "../limits.ts";
 import { Probes } from "../trace/probes.ts";
 import { Trace } from "../trace/trace.ts";
 import type { OnViolation } from "../trace/violation.ts";
 import { checkDurability } from "./durable-log.ts";
 import { ForwardRateChecker } from "./forward-rate.ts";
+
+/** Flushes take half to one and a half times their usual time, so that they complete in varying order. */
+const FLUSH_JITTER_SHARE = 0.5;
 
 export interface WorldOptions {
   readonly seed: number;
