@@ -67,6 +67,7 @@ export class FakeCluster {
   datacenters: readonly FakeDatacenter[];
   /** The leader that every datacenter reports; null: each serves leader requests itself and reports none. */
   leader: DatacenterId | null = null;
+  primaryRegion: Region;
   emulatesWan = false;
   /** Streams that were ever opened. */
   sessionsOpened = 0;
@@ -74,10 +75,9 @@ export class FakeCluster {
   readonly connected = new Set<KvConnection>();
   pingsInFlight = 0;
   readonly #sessions = new Set<FakeSession>();
-  readonly #primaryRegion: Region;
 
   constructor(primaryRegion: string, places: readonly FakePlace[]) {
-    this.#primaryRegion = parseRegion(primaryRegion);
+    this.primaryRegion = parseRegion(primaryRegion);
     this.datacenters = places.map(createDatacenter);
   }
 
@@ -174,14 +174,14 @@ export class FakeCluster {
   #viewOf(answering: FakeDatacenter): ClusterView {
     return {
       cluster: "fake",
-      primaryRegion: this.#primaryRegion,
+      primaryRegion: this.primaryRegion,
       leader: this.#leaderOf(answering),
       datacenters: this.datacenters.map((place) => ({
         datacenter: place.datacenter,
         region: place.region,
         grpc: place.addressAnnounced,
         http: `http://${place.addressAnnounced}`,
-        voter: place.region === this.#primaryRegion,
+        voter: place.region === this.primaryRegion,
       })),
       answeredBy: answering.datacenter,
       emulatesWan: this.emulatesWan,
