@@ -1,6 +1,9 @@
-import { expect, test } from "vitest";
+import { failedOutcome } from "@kvorum/kv";
+import { expect, test, vi } from "vitest";
 import { BadResource, Kv, KvU64 } from "./index.ts";
+import type { KvCall, KvMethod, KvObserver } from "./observers/observer.ts";
 import { MemorySubmitter } from "./testing/memory-submitter.ts";
+import { readOutcomeFrom } from "./testing/operations.ts";
 
 function openMemoryKv(): { readonly kv: Kv; readonly submitter: MemorySubmitter } {
   const submitter = new MemorySubmitter();
@@ -188,4 +191,128 @@ test("close: later calls and a second close throw as in Deno, but disposal does 
   expect(() => kv.close()).toThrow(BadResource);
   kv[Symbol.dispose]();
   await kv[Symbol.asyncDispose]();
+});
+
+/** A Kv whose observer records the call of each round trip. */
+function openObservedKv() {
+  const calls: KvCall[] = [];
+  const observer: KvObserver = {
+    needsFrames: false,
+    roundTrip: (operation, call, send) => {
+      calls.push(call);
+      return send(operation);
+    },
+  };
+  return { kv: new Kv({ submitter: new MemorySubmitter(), timeoutMs: 5_000, observer }), calls, observer };
+}
+
+test("Kv: cannot be constructed by an application, as in Deno", () => {
+  expect(() => Reflect.construct(Kv, [])).toThrow(
+    new TypeError("Deno.Kv can not be constructed: use Deno.openKv instead"),
+  );
+});
+
+test("Kv: has the id and the datacenter of its client", () => {
+  const { kv, submitter } = openMemoryKv();
+  expect([kv.clientId, kv.connectedDatacenter]).toEqual([submitter.clientId, "us-east4-a"]);
+});
+
+test("onDatabase: the handle has its own keys, and a handle made of its parts shares them", async () => {
+  const { kv } = openMemoryKv();
+  const shop = kv.onDatabase("shop");
+  await shop.set(["a"], 1);
+  expect((await kv.get(["a"])).value).toBe(null);
+  expect((await new Kv(Kv.partsOf(shop)).get(["a"])).value).toBe(1);
+});
+
+test.for<[KvMethod, (kv: Kv) => Promise<unknown>]>([
+  ["get", (kv) => kv.get(["a"])],
+  ["getMany", (kv) => kv.getMany([["a"]])],
+  ["list", (kv) => kv.list({ prefix: [] }).next()],
+  [
+    "watch",
+    (kv) =>
+      kv
+        .watch([["a"]])
+        .getReader()
+        .read(),
+  ],
+  ["set", (kv) => kv.set(["a"], 1)],
+  ["delete", (kv) => kv.delete(["a"])],
+  ["enqueue", (kv) => kv.enqueue("job")],
+  ["commit", (kv) => kv.atomic().commit()],
+  ["listDatabases", (kv) => kv.listDatabases()],
+  ["dropDatabase", (kv) => kv.dropDatabase("shop")],
+])("observer: sees the round trip of %s under that name", async ([method, call]) => {
+  const { kv, calls } = openObservedKv();
+  await call(kv);
+  kv.close();
+  expect(calls[0]?.method).toBe(method);
+});
+
+test("observer: learns that a list was read to its end, unless it had a limit", async () => {
+  const { kv, calls } = openObservedKv();
+  await Array.fromAsync(kv.list({ prefix: [] }, { batchSize: 7 }));
+  await Array.fromAsync(kv.list({ prefix: [] }, { limit: 7 }));
+  expect(calls.map(({ wholeList }) => wholeList)).toEqual([{ batchSize: 7 }, undefined]);
+});
+
+test("observer: learns that the bookmark was read, if it has that method", () => {
+  const { kv, observer } = openObservedKv();
+  const { bookmark } = kv;
+  observer.bookmarkRead = vi.fn();
+  expect(kv.bookmark).toBe(bookmark);
+  expect(observer.bookmarkRead).toHaveBeenCalledExactlyOnceWith(bookmark);
+});
+
+test("listDatabases, dropDatabase: a failure is thrown with its code", async () => {
+  const { kv, submitter } = openMemoryKv();
+  vi.spyOn(submitter, "submit").mockResolvedValue(failedOutcome("unreachable", "connection refused"));
+  await expect(kv.listDatabases()).rejects.toMatchObject({ code: "unreachable" });
+  await expect(kv.dropDatabase("shop")).rejects.toMatchObject({ code: "unreachable" });
+});
+
+test("watch: accepts ten keys of the largest size, and refuses one key that is larger", () => {
+  using kv = openMemoryKv().kv;
+  // A string has two bytes of overhead.
+  const largest = ["x".repeat(2_047)];
+  expect(() => kv.watch(Array(10).fill(largest))).not.toThrow();
+  expect(() => kv.watch([["a"], ["x".repeat(2_048)]])).toThrow(
+    new TypeError("Key too large for read (max 2049 bytes)"),
+  );
+});
+
+test.for([
+  [{}, 2],
+  [{ raw: true }, null],
+] as const)("watch: with %o, a poll that finds no change is emitted only if raw", async ([options, second]) => {
+  const { kv, submitter } = openMemoryKv();
+  const absent = readOutcomeFrom("us-east4-a", { index: 1 });
+  await kv.set(["a"], 2);
+  vi.spyOn(submitter, "submit").mockResolvedValueOnce(absent).mockResolvedValueOnce(absent);
+  const reader = kv.watch([["a"]], options).getReader();
+  await reader.read();
+  expect((await reader.read()).value?.[0].value).toBe(second);
+  kv.close();
+});
+
+test("expireIn: counts from the backend's wall time, if it has one", async () => {
+  const submitter = Object.assign(new MemorySubmitter(), { wallNowMs: () => 1_000 });
+  await new Kv({ submitter, timeoutMs: 5_000 }).set(["a"], 1, { expireIn: 500 });
+  expect(submitter.operations).toMatchObject([{ timesFromMs: 1_000 }]);
+});
+
+test("closeGracefully: checks its timeout, and suspends a virtual clock while it lets the last callers continue", async () => {
+  const submitter = Object.assign(new MemorySubmitter(), { suspendTimeDuring: vi.fn() });
+  const kv = new Kv({ submitter, timeoutMs: 5_000 });
+  expect(() => kv.closeGracefully({ timeoutMs: 0 })).toThrow(TypeError);
+  await Promise.all([kv.set(["a"], 1), kv.closeGracefully()]);
+  expect(submitter.suspendTimeDuring).toHaveBeenCalledExactlyOnceWith(expect.any(Promise));
+});
+
+test("close: `await using` closes too, and then a watch and a listener are refused as in Deno", async () => {
+  const { kv } = openMemoryKv();
+  await kv[Symbol.asyncDispose]();
+  expect(() => kv.watch([["a"]])).toThrow(BadResource);
+  await expect(kv.listenQueue(() => {})).rejects.toThrow(new Error("Queue already closed"));
 });
