@@ -1,7 +1,7 @@
 import { createInstantMs, createLogIndex, parseRegion } from "@kvorum/base";
 import { KEY_PREFIX_OTHER } from "@kvorum/keyspace";
 import { expect, test } from "vitest";
-import { DurationHistogram } from "./duration-histogram.ts";
+import { type Distribution, DurationHistogram } from "./duration-histogram.ts";
 import { ENTRY_TRACES_KEPT, EVENTS_KEPT_MAX, KEY_PREFIXES_MAX } from "./limits.ts";
 import { Measurements } from "./measurements.ts";
 import type { ReadVerdict } from "./read-verdict.ts";
@@ -22,10 +22,14 @@ function at(ms: number): ReturnType<typeof createInstantMs> {
   return createInstantMs(ms);
 }
 
-function maxMs(encoded: string): number {
+function distributionOf(encoded: string): Distribution {
   const histogram = new DurationHistogram();
   histogram.addEncoded(encoded);
-  return histogram.percentileMs(100);
+  return histogram.distribution();
+}
+
+function maxMs(encoded: string): number {
+  return distributionOf(encoded).max;
 }
 
 test("Figures: take returns what was recorded, and a reset starts a new window", () => {
@@ -101,8 +105,8 @@ test("Figures: events over the limit evict the oldest, which are counted", () =>
     measurements.event("leadership_won", { term });
   }
   const { events, eventsDropped } = measurements.take({ reset: false });
-  expect(events).toHaveLength(EVENTS_KEPT_MAX);
-  expect(events.at(-1)?.details).toEqual({ term: 3 * EVENTS_KEPT_MAX + 1 });
+  const terms = Array.from({ length: EVENTS_KEPT_MAX }, (_, i) => 2 * EVENTS_KEPT_MAX + 2 + i);
+  expect(events.map(({ details }) => details.term)).toEqual(terms);
   expect(eventsDropped).toBe(2 * EVENTS_KEPT_MAX + 1);
 });
 
@@ -132,4 +136,32 @@ test("Figures: an entry that replaces another at its index resets the trace", ()
   measurements.entryStep("committed", index, at(11));
   measurements.entryStep("received", index, at(20));
   expect(measurements.trace([7])[0]).toMatchObject({ appendedAtMs: null, receivedAtMs: 20, committedAtMs: null });
+});
+
+test("take: without a reset, the window continues", () => {
+  const { measurements } = createMeasurements();
+  measurements.acknowledged(2);
+  measurements.take({ reset: false });
+  measurements.acknowledged(3);
+  expect(measurements.take({ reset: false })).toMatchObject({ commitsAcknowledged: 2, datacentersDurableAtAckMin: 2 });
+});
+
+test("lag: each kind has its own distribution, and an upper bound counts in all three, once per entry", () => {
+  const { measurements } = createMeasurements();
+  measurements.shipLag(10);
+  measurements.durableLag(20);
+  measurements.replicationLag(30);
+  measurements.lagUnknown(4, 100);
+  measurements.lagUnknown(2, Number.NaN);
+  const { shipLag, durableLag, replicationLag } = measurements.take({ reset: false });
+  expect([shipLag, durableLag, replicationLag].map(distributionOf)).toMatchObject(
+    [10, 20, 30].map((minMs) => ({ count: 5, min: expect.closeTo(minMs, 0), max: expect.closeTo(100, 0) })),
+  );
+});
+
+test("quorum: its duration also goes to the journal", () => {
+  const { measurements, clock } = createMeasurements();
+  const { next } = measurements.journal.page(null);
+  measurements.quorum(3);
+  expect(measurements.journal.page(next).quorums).toEqual([{ atMs: clock.nowMs, quorumMs: 3 }]);
 });
