@@ -11,7 +11,6 @@ const LONG_FILE_LINES = 450;
 const LONG_FILES = [
   "packages/applications/races/src/run/run.ts",
   "packages/client/sdk/src/remote/remote-submitter.ts",
-  "packages/client/sdk/src/remote/router.ts",
   "packages/core/replica/src/failover/epoch-coordinator.ts",
   "packages/core/replica/src/requests/router.ts",
   "packages/core/replica/src/roles/voter-role.ts",
