@@ -266,26 +266,48 @@ test("history: one node with another history has the others measured once, and t
   expect(harness.router.lifecycle.state.status).toBe("active");
 });
 
+function setHistory({ cluster }: RouterHarness, history: string): void {
+  for (const place of cluster.datacenters) {
+    place.history = history;
+  }
+}
+
 test("history: the client fails once every node has been examined, and recovers when its history returns", async () => {
   const harness = await new RouterHarness().start();
   const { lifecycle } = harness.router;
-  const asia = harness.nearest;
-  const setHistory = (history: string): void => {
-    for (const place of harness.cluster.datacenters) {
-      place.history = history;
-    }
-  };
-  setHistory(OTHER_HISTORY);
+  setHistory(harness, OTHER_HISTORY);
   requestCheck(harness);
   await harness.pass(220);
   expect(lifecycle.state.status).toBe("active");
   await harness.pass(1);
   expect(lifecycle.state).toMatchObject({ status: "failed", error: { code: "history_mismatch" } });
-  harness.router.reportDown(asia, REFUSED);
-  harness.cluster.at(ASIA).rttMs = 500;
-  setHistory(FAKE_HISTORY);
-  await harness.pass(RECHECK_SOON_MS + 3 * 221);
+  setHistory(harness, FAKE_HISTORY);
+  await harness.pass(2 * RECHECK_MS);
   expect(lifecycle.state.status).toBe("quiet");
+});
+
+test.for([
+  ["active", 200],
+  ["failed", 250],
+] as const)("history: a client stays %s until a node that has just failed is examined again", async ([status, afterMs]) => {
+  const harness = await new RouterHarness().start();
+  const asia = harness.nearest;
+  setHistory(harness, OTHER_HISTORY);
+  requestCheck(harness);
+  await harness.pass(afterMs);
+  harness.cluster.at(ASIA).health = "paused";
+  harness.router.reportDown(asia, REFUSED);
+  await harness.pass(RECHECK_MS);
+  expect(harness.router.lifecycle.state.status).toBe(status);
+});
+
+test("history: after an idle period, the first response does not decide that the cluster was replaced", async () => {
+  const harness = await new RouterHarness().start();
+  await becomeIdle(harness);
+  harness.cluster.at(ASIA).history = OTHER_HISTORY;
+  harness.router.lifecycle.operationStarted();
+  await harness.pass(RECHECK_MS);
+  expect(harness.router.lifecycle.state.status).toBe("active");
 });
 
 test("history: a client whose history never had a leader does not fail when the voters have another", async () => {

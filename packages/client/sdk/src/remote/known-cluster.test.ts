@@ -87,7 +87,7 @@ async function startDiscovery(harness: RouterHarness) {
   return asia;
 }
 
-test("members: a view updates the voters and the leader, and adds only new datacenters", async () => {
+test("members: a view updates the voters, and adds only new datacenters", async () => {
   const harness = await new RouterHarness().start();
   const { cluster } = harness;
   const usA = harness.router.pick(WRITE);
@@ -97,10 +97,16 @@ test("members: a view updates the voters and the leader, and adds only new datac
     region: parseRegion(place.datacenter === ASIA ? "us-east4" : "elsewhere"),
   }));
   cluster.join({ datacenter: TOKYO, rttMs: 100 });
-  cluster.leader = EUROPE;
   await harness.pass(20);
   expect([asia.voter, usA?.voter]).toEqual([true, false]);
   expect(harness.calls("ping")).toEqual({ [TOKYO]: 1 });
+});
+
+test("leader: the view of the datacenter that gets the writes redirects them", async () => {
+  const harness = await new RouterHarness().start();
+  await startDiscovery(harness);
+  harness.cluster.leader = EUROPE;
+  await harness.pass(20);
   expect(harness.pickForWrite().datacenter).toBe(EUROPE);
 });
 

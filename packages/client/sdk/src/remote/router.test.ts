@@ -115,7 +115,8 @@ test.for([
 ] as const)("reportSuccess: what %s shows about its datacenter", async ([, operation, outcome, expected]) => {
   const { router, nearest } = await new RouterHarness().start();
   router.reportSuccess(nearest, operation, outcome);
-  expect(nearest.health).toMatchObject({ ...expected, successes: 1 });
+  const { leaderPath, followsLog, successes } = nearest.health;
+  expect({ leaderPath, followsLog, successes }).toEqual({ ...expected, successes: 1 });
 });
 
 test("reportSuccess: makes the choice of a history without a leader final", async () => {

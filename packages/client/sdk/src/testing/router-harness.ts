@@ -26,6 +26,8 @@ export const ONE_EACH = { [ASIA]: 1, [EUROPE]: 1, [US_A]: 1, [US_B]: 1 };
 
 export const REFUSED = new KvorumError("unreachable", "connection refused");
 
+const OPEN_MS_MAX = 700;
+
 type CallKind = "ping" | "probe" | "discover" | "disconnect" | "close";
 
 export class RouterHarness {
@@ -54,14 +56,15 @@ export class RouterHarness {
     return mustExist(this.router.pick(WRITE), "a reachable datacenter");
   }
 
-  /** Rejects, or resolves with the time that opening took, in ms. */
+  /** Rejects, or resolves with the time that opening took, in ms: infinite if that is more than OPEN_MS_MAX. */
   async open(options: Partial<RouterOptions> = {}): Promise<number> {
     const startedAtMs = performance.now();
     const opening = DatacenterRouter.open(this.#optionsFrom(options)).then((router) => {
       this.#router = router;
       return performance.now() - startedAtMs;
     });
-    await Promise.allSettled([opening, vi.advanceTimersByTimeAsync(700)]);
+    opening.catch(() => undefined);
+    await vi.advanceTimersByTimeAsync(OPEN_MS_MAX);
     return await Promise.race([opening, Number.POSITIVE_INFINITY]);
   }
 
