@@ -289,17 +289,20 @@ test("history: the client fails once every node has been examined, and recovers 
 test.for([
   ["active", 200],
   ["failed", 250],
-] as const)("history: a client stays %s until a node that has just failed is examined again", async ([status, afterMs]) => {
-  const harness = await new RouterHarness().start();
-  const asia = harness.nearest;
-  setHistory(harness, OTHER_HISTORY);
-  requestCheck(harness);
-  await harness.pass(afterMs);
-  harness.cluster.at(ASIA).health = "paused";
-  harness.router.reportDown(asia, REFUSED);
-  await harness.pass(RECHECK_MS);
-  expect(harness.router.lifecycle.state.status).toBe(status);
-});
+] as const)(
+  "history: a client stays %s until a node that has just failed is examined again",
+  async ([status, afterMs]) => {
+    const harness = await new RouterHarness().start();
+    const asia = harness.nearest;
+    setHistory(harness, OTHER_HISTORY);
+    requestCheck(harness);
+    await harness.pass(afterMs);
+    harness.cluster.at(ASIA).health = "paused";
+    harness.router.reportDown(asia, REFUSED);
+    await harness.pass(RECHECK_MS);
+    expect(harness.router.lifecycle.state.status).toBe(status);
+  },
+);
 
 test("history: after an idle period, the first response does not decide that the cluster was replaced", async () => {
   const harness = await new RouterHarness().start();
