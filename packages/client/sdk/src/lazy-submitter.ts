@@ -5,10 +5,13 @@ import { failedOutcome, type Operation, type Outcome, type SequenceRange } from 
 import { onAbort } from "@kvorum/runtime";
 import { BadResource } from "./deno-errors.ts";
 import type { KvConsistencyLevel } from "./kv-types.ts";
-import { OPEN_OVERRUN_MS_MAX, OPEN_RETRY_MS } from "./limits.ts";
+import { OPEN_OVERRUN_MS_MAX } from "./limits.ts";
 import { SYSTEM_CLOCK } from "./remote/client-clock.ts";
 import { pause } from "./remote/polling.ts";
 import type { SubmitReport, Submitter } from "./submitter.ts";
+
+/** The pause between attempts to open a client. A refused connection costs little, and a program should start soon after its cluster. */
+const OPEN_RETRY_MS = 100;
 
 /** An open backend, with the settings that only opening reveals: those of a KV Connect URL. */
 export interface OpenedBackend {

@@ -2,7 +2,10 @@
 // This record is the client's only memory of failures. Outcomes, pings and probes update it through its methods, and it does not expire with time.
 import type { KvorumError } from "@kvorum/base";
 import { type Bookmark, bookmarkOf, type Operation, type Outcome } from "@kvorum/kv";
-import { AGE_PROOF_MARGIN_MS } from "../limits.ts";
+
+/** How much a healthy replica's proven age may exceed the one that it last reported: an idle heartbeat interval and a round trip. */
+const AGE_PROOF_MARGIN_MS = 1_000;
+
 import type { ClientClock } from "./client-clock.ts";
 
 export type Reach =

@@ -6,8 +6,15 @@
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import { isSameHistory } from "@kvorum/kv";
 import type { ClusterView, KvConnection, KvConnectionOptions } from "@kvorum/protocol";
-import { DISCOVERY_DOUBT_MS, DISCOVERY_NEARBY_MS, DISCOVERY_WAIT_SHARE, RECHECK_SOON_MS } from "../limits.ts";
+import { RECHECK_SOON_MS } from "../limits.ts";
 import { type ClientClock, within } from "./client-clock.ts";
+
+/** How long discovery waits for the other seeds in the region of the first response: their round trips are equal, up to scheduling. */
+const DISCOVERY_NEARBY_MS = 200;
+/** How long it waits for all seeds if there may be several histories: a TLS connection and a call across the longest link. */
+const DISCOVERY_DOUBT_MS = 1_000;
+/** Either wait takes at most this share of the timeout of opening. */
+const DISCOVERY_WAIT_SHARE = 0.25;
 
 export type Connect = (options: KvConnectionOptions) => KvConnection;
 

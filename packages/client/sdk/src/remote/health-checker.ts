@@ -5,10 +5,7 @@
 import { type ClientId, KvorumError } from "@kvorum/base";
 import {
   CHECK_ALL_INTERVAL_MS,
-  CONNECT_ROUND_TRIPS,
   LATE_MS,
-  MEASURE_GRACE_MS_MIN,
-  MEASURE_PINGS,
   PING_TIMEOUT_MS,
   RECHECK_MS,
   RECHECK_SOON_MS,
@@ -21,6 +18,13 @@ import type { KnownCluster } from "./known-cluster.ts";
 import type { LeaderProber } from "./leader-prober.ts";
 import type { RemoteDatacenter } from "./remote-datacenter.ts";
 import { checkReplacement } from "./replaced-history.ts";
+
+/** Round trips until a new connection has its first response: TCP, TLS and a ping. */
+const CONNECT_ROUND_TRIPS = 3;
+/** Pings per latency measurement. The minimum counts, because the first includes connection setup. */
+const MEASURE_PINGS = 3;
+/** How long an opening client waits for other datacenters after the first is measured. */
+const MEASURE_GRACE_MS_MIN = 50;
 
 interface HealthCheckerOptions {
   readonly clientId: ClientId;

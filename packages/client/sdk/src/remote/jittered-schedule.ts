@@ -1,7 +1,10 @@
 // Times a client's periodic tasks. The jitter is seeded by the client id, so that clients that start together do not ping together.
 import { type ClientId, crc32Of, createPrng, type Prng, sharedUtf8 } from "@kvorum/base";
-import { INTERVAL_JITTER_SHARE, REMEASURE_MS } from "../limits.ts";
+import { REMEASURE_MS } from "../limits.ts";
 import type { ClientClock } from "./client-clock.ts";
+
+/** RECHECK_MS and REMEASURE_MS are shortened at random by up to this share, so that the clients of a fleet drift apart. */
+const INTERVAL_JITTER_SHARE = 0.2;
 
 export class JitteredSchedule<Task> {
   readonly #clock: ClientClock;

@@ -1,6 +1,8 @@
 // Ranks datacenters for a client: by latency, with ties broken by preference.
 import { type ClientId, crc32Of, type DatacenterId, type Region, sharedUtf8 } from "@kvorum/base";
-import { RTT_TOLERANCE_MS } from "../limits.ts";
+
+/** Round trips closer than this are equal: datacenters of one region are 1 ms apart, regions more than 5 ms. */
+const RTT_TOLERANCE_MS = 3;
 
 export interface RankedDatacenter {
   readonly datacenter: DatacenterId;

@@ -13,16 +13,19 @@ import type { OutcomeItem, SessionStream } from "@kvorum/protocol";
 import {
   LATE_MS,
   LIVENESS_TIMEOUT_MS,
-  OUTCOMES_PER_PART_MIN,
   POLLS_MAX,
   SESSION_SILENT_MS,
   SESSION_STUCK_MS,
-  SPLIT_SHARE_MIN,
   TAKE_BLOCKED_MS_MAX,
 } from "../limits.ts";
 import type { ClientClock } from "./client-clock.ts";
 import type { PendingOperation } from "./pending-operation.ts";
 import type { RemoteDatacenter } from "./remote-datacenter.ts";
+
+/** A frame's outcomes are split only into parts of at least this many: a batch costs the cluster as much as dozens of operations. */
+const OUTCOMES_PER_PART_MIN = 64;
+/** A frame is split if it answers more than this share of the operations in flight. Below it, the node has enough other work. */
+const SPLIT_SHARE_MIN = 0.75;
 
 export interface SessionEnd {
   /** Sent, or about to be, and without an answer. */
