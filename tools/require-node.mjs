@@ -3,3 +3,8 @@
 if (Number.parseInt(process.versions.node, 10) < 26 && !process.versions.deno && !process.versions.bun) {
   throw new Error(`kvorum needs Node 26 or newer, this is ${process.version}: install it from https://nodejs.org`);
 }
+if (!("getOrInsertComputed" in Map.prototype)) {
+  throw new Error(
+    "kvorum needs Deno 2.9 or Bun 1.5, or newer: this runtime lacks Map.getOrInsertComputed, so upgrade it",
+  );
+}

@@ -82,6 +82,11 @@ test.for(OLDER_NODES)(
   },
 );
 
+test.for(["kvorum", "@kvorum/sdk"])("package: %s names the versions that an older Deno or Bun needs", async (name) => {
+  const program = `delete Map.prototype.getOrInsertComputed; import("${name}").catch(({ message }) => console.log(message))`;
+  expect((await project.run(["node", "-e", program])).output).toMatch(/^kvorum needs Deno 2\.9 or Bun 1\.5.*\n$/);
+});
+
 testOnNodes("the command loads scenarios that are programs, its own and the project's", async (node) => {
   const words = ["npx", "kvorum", "scenario", "check", "cart-merge", "play.ts"];
   expect(await project.run(words, node)).toEqual({
