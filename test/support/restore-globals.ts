@@ -7,7 +7,8 @@ afterAll(() => {
 });
 
 afterEach(() => {
-  vi.useRealTimers();
+  // First, since the restoration of a spy on a fake timer puts that fake back.
   vi.restoreAllMocks();
+  vi.useRealTimers();
   vi.unstubAllEnvs();
 });
