@@ -24,7 +24,8 @@ const SLEEPING = `
   export async function observe() {
     const start = Date.now();
     await sleep(40);
-    return ${IS_VIRTUAL} && Date.now() - start === 40 ? "virtual" : "real";
+    const ends = [Date.now(), Temporal.Now.instant().epochMilliseconds];
+    return ${IS_VIRTUAL} && ends.every((end) => end - start === 40) ? "virtual" : "real";
   }`;
 
 export const APPLICATIONS: readonly Application[] = [
@@ -94,7 +95,7 @@ export const APPLICATIONS: readonly Application[] = [
     source: 'export const observe = () => (new Date().constructor === Date ? "a date" : "an object");',
   },
   {
-    name: "`Date` and the global timers",
+    name: "`Date`, `Temporal.Now` and the global timers",
     source: `const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms)); ${SLEEPING}`,
   },
   {
