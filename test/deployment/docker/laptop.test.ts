@@ -1,5 +1,5 @@
-// The README and the tutorial on a laptop whose Docker engine runs in a virtual machine. The oracle is the same run without any trait:
-// a run with a trait has its lag and its share of stale reads, or names the trait.
+// The README and the tutorial on a laptop whose Docker engine runs in a virtual machine. A run with a trait has the lag of the same run
+// without any, or names the trait. It counts the stale reads that its clients saw.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { mustExist } from "@kvorum/base";
@@ -14,6 +14,7 @@ import { UserProject } from "../environments/user-project.ts";
 import { Laptop, PORT_OFFSET, type Traits } from "../laptop/laptop.ts";
 import { findMountObstacle } from "../laptop/lockless-mount.ts";
 import { findImitationObstacle } from "../laptop/machine.ts";
+import { boundStaleReads } from "../laptop/stale-reads.ts";
 
 const HOUR_SECONDS = 3_600;
 const CLOCKS: Traits = { bootGapSeconds: 72 * HOUR_SECONDS, wallDriftSeconds: 2 * HOUR_SECONDS };
@@ -126,14 +127,28 @@ async function measureControls(scenarios: readonly string[]): Promise<void> {
 
 /** A busy machine, a slow drive or another clock may leave the script's bound undecided. A missed one has no such reason. */
 async function measure(laptop: Laptop, scenario: string): Promise<Report> {
-  const { exitCode, output } = await laptop.run(`npx kvorum run ${scenario} --cluster compose --out measured`);
+  const { exitCode, output } = await laptop.run(
+    `npx kvorum run ${scenario} --cluster compose --out measured --operation-log operations.ndjson`,
+  );
   expect(exitCode, output).toBeOneOf([0, 1]);
   const report: Report = JSON.parse(readFileSync(join(project.directory, "measured", "report.json"), "utf8"));
   expect(
     report.checks.filter(({ ok, notJudged }) => !ok && notJudged === undefined),
     output,
   ).toEqual([]);
+  expectClientsStaleReads(report);
   return report;
+}
+
+/** Two runs have different shares of stale reads if the machine's load differs, so each is compared with its own operations. */
+function expectClientsStaleReads({ scenario, regions }: Report): void {
+  for (const { region, staleReads } of regions) {
+    const { min, max } = boundStaleReads(join(project.directory, "operations.ndjson"), region, staleReads.reads);
+    const subject = `${scenario} in ${region}: ${staleReads.stale} of ${staleReads.reads} reads stale, for ${min} to ${max}`;
+    process.stdout.write(`${subject}\n`);
+    expect(staleReads.stale, subject).toBeGreaterThanOrEqual(min);
+    expect(staleReads.stale, subject).toBeLessThanOrEqual(max);
+  }
 }
 
 function expectSameResults(report: Report, control: Report, { flushMs }: Traits): void {
@@ -149,18 +164,11 @@ function expectSameResults(report: Report, control: Report, { flushMs }: Traits)
   for (const { region, replicationLagMs, staleReads } of replicas) {
     const row = report.regions.find((it) => it.region === region);
     const [foundMs = Number.NaN, wantedMs = 0] = [row?.replicationLagMs?.p50, replicationLagMs?.p50];
-    const [found = 0, wanted = 0] = [row?.staleReads, staleReads].map((it) => (it?.stale ?? 0) / (it?.reads || 1));
-    const subject = `${report.scenario} in ${region}: lag ${foundMs} ms for ${wantedMs}, stale share ${found.toFixed(3)} for ${wanted.toFixed(3)}`;
+    const subject = `${report.scenario} in ${region}: lag ${foundMs} ms for ${wantedMs}`;
     process.stdout.write(`${subject}\n`);
     expect(foundMs, subject).toBeGreaterThan(wantedMs - noiseMs);
     expect(foundMs, subject).toBeLessThan(wantedMs + noiseMs + driveMs);
     expect(row?.staleReads.reads, subject).toBeGreaterThanOrEqual(0.9 * staleReads.reads);
-    if (!flushMs && staleReads.reads > 0) {
-      // Three standard errors of the difference between two shares.
-      const pooled = (found + wanted) / 2;
-      const noise = 3 * Math.sqrt((2 * pooled * (1 - pooled)) / staleReads.reads);
-      expect(Math.abs(found - wanted), subject).toBeLessThanOrEqual(noise);
-    }
   }
 }
 
