@@ -5,6 +5,7 @@ import { nodeStatus } from "../testing/node-status.ts";
 import { mergeProblems, nodeProblems } from "./node-problems.ts";
 
 const B = parseDatacenterId("dc-b");
+const history = { id: "00000000000a", lastIndex: 10, lastCommitAtMs: 1, sizeBytes: 1, unconfirmed: [], others: [] };
 
 function problemsOf(...nodes: readonly NodeStatus[]): readonly string[] {
   return mergeProblems(nodeProblems(nodes, "")).map(({ where, what }) => `${where}: ${what}`);
@@ -46,6 +47,16 @@ test("nodeProblems: recovery says what it means, and an old epoch names the epoc
   ]);
 });
 
+test.for([
+  [[B], /^dc-a leads with a healthy copy, so stop dc-b, move its data aside/],
+  [[B, parseDatacenterId("dc-c")], /^first bring back dc-c\b.*lost: .*stop dc-b, move its data aside/],
+] as const)("nodeProblems: a learner of %j that waits for a lost epoch gets a remedy", ([learners, remedy]) => {
+  const configuration = { ...nodeStatus().configuration, learners };
+  const waiting = nodeStatus({ datacenter: B, role: "learner", epoch: createEpoch(1), configuration });
+  const problems = nodeProblems([nodeStatus({ role: "leader", configuration, history }), waiting], "");
+  expect(problems.filter(({ where }) => where === B)).toMatchObject([{ remedy: expect.stringMatching(remedy) }]);
+});
+
 test("nodeProblems: a replica that refuses reads is reported, however small its lag", () => {
   expect(nodeProblems([nodeStatus({ whyUnreadable: "it is empty" })], "")).toMatchObject([
     { verdict: "bad", what: "refuses reads: it is empty" },
@@ -65,7 +76,6 @@ test("nodeProblems: the operator is not told to wait for a node that is no membe
 
 test("nodeProblems: a node without its directory may be stopped only while a healthy majority has the data", () => {
   const voters = ["a", "b", "c"].map((name) => parseDatacenterId(name));
-  const history = { id: "00000000000a", lastIndex: 10, lastCommitAtMs: 1, sizeBytes: 1, unconfirmed: [], others: [] };
   const remedyFor = (...nodes: readonly Partial<NodeStatus>[]): string | undefined => {
     const configuration = { voters, outgoing: [], learners: [] };
     return nodeProblems(

@@ -25,7 +25,7 @@ export function nodeProblems(nodes: readonly ClusterNodeStatus[], clusterFlag: s
   const leader = findLeader(nodes);
   // The epochs of different histories cannot be compared.
   const epoch = groupByHistory(nodes).length > 1 ? 0 : Math.max(...nodes.map((node) => node.epoch));
-  const inLostEpoch = leader === undefined || epoch <= leader.epoch ? [] : findInLostEpoch(nodes, leader);
+  const lostEpoch = leader === undefined || epoch <= leader.epoch ? null : findLostEpoch(nodes, leader);
   const wait = leader === undefined ? "it needs a leader; follow the other findings first" : WAIT;
   const problems: NodeProblem[] = [];
   for (const node of nodes) {
@@ -49,13 +49,8 @@ export function nodeProblems(nodes: readonly ClusterNodeStatus[], clusterFlag: s
       const what = `diverged at index ${diverged.index} (state digest ${diverged.own}, the others have ${diverged.others}); it has stopped serving`;
       const replaced = nodes.filter((other) => other.diverged !== null).map(({ datacenter }) => datacenter);
       add("bad", "lag", what, replaceDiskAdvice(replaced, nodes));
-    } else if (inLostEpoch.includes(where)) {
-      add(
-        "bad",
-        "lag",
-        "waits for a later epoch, of which no member has an entry",
-        replaceDiskAdvice(inLostEpoch, nodes),
-      );
+    } else if (lostEpoch?.waiting.includes(where)) {
+      add("bad", "lag", "waits for a later epoch, of which no member that responds has an entry", lostEpoch.remedy);
     } else if (
       (node.isRecovering || node.whyUnreadable) &&
       leader !== undefined &&
@@ -120,13 +115,24 @@ function diskProblemsOf({
   return problems;
 }
 
-/** The nodes that have joined or promised an epoch whose voters then lost their disks. Only the statuses of all members can show that. */
-function findInLostEpoch(nodes: readonly ClusterNodeStatus[], leader: ClusterNodeStatus): readonly string[] {
+/** The nodes that have joined or promised an epoch whose voters then lost their disks or hosts, and how to release them. */
+function findLostEpoch(
+  nodes: readonly ClusterNodeStatus[],
+  leader: ClusterNodeStatus,
+): { readonly waiting: readonly string[]; readonly remedy: string } | null {
   const later = nodes.filter(({ epoch, runtime }) => Math.max(epoch, runtime?.promisedEpoch ?? 0) > leader.epoch);
   const mayHaveEntry = ({ role, lineage, lastIndex }: ClusterNodeStatus): boolean =>
     role !== "learner" || lineage.some(({ epoch, startIndex }) => epoch > leader.epoch && startIndex <= lastIndex);
-  const allRespond = membersOf(leader.configuration).every((name) => nodes.some((it) => it.datacenter === name));
-  return allRespond && !later.some(mayHaveEntry) ? later.map(({ datacenter }) => datacenter) : [];
+  if (later.some(mayHaveEntry)) {
+    return null;
+  }
+  const waiting = later.map(({ datacenter }) => datacenter);
+  const silent = membersOf(leader.configuration).filter((name) => !nodes.some((it) => it.datacenter === name));
+  const condition =
+    silent.length === 0
+      ? ""
+      : `first bring back ${silent.join(", ")}, which may have its writes. Only if they are lost: `;
+  return { waiting, remedy: `${condition}${replaceDiskAdvice(waiting, nodes)}` };
 }
 
 /** Merges identical problems into one, whose `where` lists their places. */
