@@ -1,6 +1,7 @@
 // The operator declares the primary region down, and it is not. Nothing is guaranteed then, but a replica that has evidence of a
 // second primary must act on it.
-import { expect, test } from "vitest";
+import { MemoryNetwork } from "@kvorum/transport";
+import { expect, test, vi } from "vitest";
 import { ReplicaCluster, setOperation } from "../../support/replica-cluster.ts";
 
 test("--primary-down: a claimant that hears the old leader waits for its lease to expire", async () => {
@@ -32,8 +33,10 @@ test("--primary-down: a claimant that hears the old leader waits for its lease t
 });
 
 test("--primary-down: a leader that hears of a later epoch stops acknowledging, though it holds a lease", async () => {
+  // An announcement would make it join that epoch.
+  const unannounced = dropAnnouncements();
   const cluster = new ReplicaCluster({ seed: 1, topology: "three-continents" });
-  const [, europe = []] = cluster.topology.regions.map(({ datacenters }) => datacenters);
+  const [america = [], europe = []] = cluster.topology.regions.map(({ datacenters }) => datacenters);
   const [claimant = ""] = europe;
   const oldLeader = await cluster.untilLeader();
   expect(await write(cluster, oldLeader)).toBe("committed");
@@ -42,6 +45,9 @@ test("--primary-down: a leader that hears of a later epoch stops acknowledging, 
   const from = cluster.topology.primaryRegion;
   cluster.sim.network.change({ changes: [{ from, to: null, bothWays: false, partitioned: true }] });
   await cluster.clock.advance(500);
+  for (const id of america) {
+    unannounced.add(id);
+  }
 
   await cluster.control(claimant, { kind: "begin_epoch", voters: europe, isPrimaryDown: true });
   expect(await write(cluster, claimant)).toBe("committed");
@@ -57,6 +63,25 @@ test("--primary-down: regions that have never heard from the cluster do not begi
   const begin = { kind: "begin_epoch", voters: europe, isPrimaryDown: true } as const;
   await expect(cluster.control(europe[0] ?? "", begin)).rejects.toThrow("would be a new, empty cluster");
 });
+
+/** @returns the datacenters that receive none, for the test to fill */
+function dropAnnouncements(): Set<string> {
+  const receivers = new Set<string>();
+  const { attach } = MemoryNetwork.prototype;
+  vi.spyOn(MemoryNetwork.prototype, "attach").mockImplementation(function (this: MemoryNetwork, id) {
+    const transport = attach.call(this, id);
+    return {
+      onMessage: (handler) => transport.onMessage(handler),
+      send: (to, message) => {
+        const announces = message.kind === "epoch_notice" || (message.kind === "heartbeat" && message.announcement);
+        if (!(announces && receivers.has(to))) {
+          transport.send(to, message);
+        }
+      },
+    };
+  });
+  return receivers;
+}
 
 async function write(cluster: ReplicaCluster, at: string, timeoutMs = 1000): Promise<string> {
   return (await cluster.outcomeOf(at, setOperation("key", "value", { timeoutMs }))).kind;

@@ -1,7 +1,7 @@
 // One datacenter's view of its peers' epochs, with a fake log and transport.
 import { createEpoch, createInstantMs, createLogIndex, parseDatacenterId } from "@kvorum/base";
 import { expect, test } from "vitest";
-import { ANNOUNCEMENT_DELAY_MS, ANNOUNCEMENT_REPEAT_MS_MIN } from "../limits.ts";
+import { ANNOUNCEMENT_REPEAT_MS_MIN } from "../limits.ts";
 import type { Lineage } from "../ports/peer-transport.ts";
 import type { RoleChange } from "../roles/roles.ts";
 import { SourceRanking } from "../shipping/source-ranking.ts";
@@ -67,12 +67,10 @@ test("Announcements: any message from an earlier epoch triggers an announcement,
   expect(told).toHaveLength(3);
 });
 
-test("Announcements: a new epoch is announced to its voters first, and in heartbeats later", () => {
+test("Announcements: a new epoch is announced to its voters", () => {
   const { announcements, told } = startInEpoch(0);
   announcements.announceToVoters([A], at(0));
   expect(told).toEqual(["dc-a epoch_notice"]);
-  expect(announcements.mayAnnounce(at(ANNOUNCEMENT_DELAY_MS - 1))).toBe(false);
-  expect(announcements.mayAnnounce(at(ANNOUNCEMENT_DELAY_MS))).toBe(true);
 });
 
 test("Announcements: a replica that does not know where its epoch began sends none", () => {

@@ -6,9 +6,9 @@
 //
 // The claimant of an epoch announces it to the voters at once, and the leader rebroadcasts it to all members, so that
 // no replica depends on a failed datacenter.
-import { addMs, createInstantMs, type DatacenterId, type Epoch, type InstantMs } from "@kvorum/base";
+import { addMs, type DatacenterId, type Epoch, type InstantMs } from "@kvorum/base";
 import type { Membership } from "../cluster/membership.ts";
-import { ANNOUNCEMENT_DELAY_MS, ANNOUNCEMENT_REPEAT_MS_MIN } from "../limits.ts";
+import { ANNOUNCEMENT_REPEAT_MS_MIN } from "../limits.ts";
 import { currentEpoch } from "../log/lineage.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { Announcement, Lineage, PeerTransport } from "../ports/peer-transport.ts";
@@ -39,7 +39,6 @@ interface PeerEpoch {
 export class Announcements {
   readonly #options: AnnouncementsOptions;
   readonly #reportedAtMs = new Map<DatacenterId, InstantMs>();
-  #announceFromMs = createInstantMs(Number.NEGATIVE_INFINITY);
   #lastAnnounced: LastAnnouncement | null = null;
   #later: PeerEpoch | null = null;
 
@@ -104,18 +103,8 @@ export class Announcements {
     transport.send(to, { kind: "epoch_notice", lineage: membership.lineage, voters: membership.configuration.voters });
   }
 
-  /** Whether the leader's heartbeats may carry the announcement. */
-  mayAnnounce(now: InstantMs): boolean {
-    return now >= this.#announceFromMs && this.#options.membership.knowsItsEpoch;
-  }
-
-  /**
-   * Announces a new epoch to its voters, which cannot vote in it until then. The others query, or receive the leader's
-   * announcement shortly after: without that delay, the operator sequence "an unfinished failover that the
-   * serving leader's members make impossible" leaves two replicas unable to catch up.
-   */
+  /** Announces a new epoch to its voters, which cannot vote in it until then. The others query, or receive the leader's heartbeat. */
   announceToVoters(voters: readonly DatacenterId[], now: InstantMs): void {
-    this.#announceFromMs = addMs(now, ANNOUNCEMENT_DELAY_MS);
     for (const datacenter of voters) {
       if (datacenter !== this.#options.self) {
         this.tell(datacenter, now);
