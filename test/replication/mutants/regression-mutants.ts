@@ -273,7 +273,7 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
         replace: "false ?",
       },
     ],
-    killedBy: { test: "packages/tools/fault-search/src/run/found-seeds.heavy.test.ts" },
+    killedBy: { test: "packages/simulation/cluster/src/simulated/sim-connection.heavy.test.ts" },
   },
   {
     name: "killed-start-fails",
@@ -293,6 +293,6 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
     edits: [
       { file: "packages/operations/cluster/src/faults/outage.ts", find: "return haveAllLeft ||", replace: "return" },
     ],
-    killedBy: { test: "packages/tools/fault-search/src/run/found-seeds.heavy.test.ts" },
+    killedBy: { test: "packages/operations/cluster/src/faults/outage.test.ts" },
   },
 ];
