@@ -1,5 +1,5 @@
 // The README and the tutorial on a laptop whose Docker engine runs in a virtual machine. A run with a trait has the lag of the same run
-// without any, or names the trait. It counts the stale reads that its clients saw.
+// without any, or names the trait. Its count of stale reads lies within the bounds that its operation log gives.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { mustExist } from "@kvorum/base";
